@@ -50,6 +50,17 @@ public sealed class BacklogTests(TwoProxiesFixture cluster) : IClassFixture<TwoP
     }
 
     [Fact]
+    public async Task Each_of_many_concurrent_readers_gets_a_full_page()
+    {
+        await FillAsync(batchRecords: PerPartition);
+
+        var pages = await Task.WhenAll(Enumerable.Range(0, 100).Select(
+            _ => cluster.Rest.CallAsync(HttpMethod.Get, $"/v3/topics/{_name}/records?max_records=10")));
+
+        Assert.All(pages, page => Assert.Equal(10, page.Body.GetProperty("data").GetArrayLength()));
+    }
+
+    [Fact]
     public async Task A_commit_renews_the_offset_of_a_quiet_partition()
     {
         await cluster.CreateTopicAsync(_name, partitions: 1);

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using Platform.Api.Kafka;
+using Platform.Client;
 using Platform.Client.Admin;
 using Platform.Client.Network;
 
@@ -13,8 +14,31 @@ internal sealed class FetchConnections(ClusterGateway gateway) : IDisposable
 {
     private const int MaxIdlePerBroker = 64;
 
+    /// <summary>Each response can hold a large batch, so this number bounds the memory of many readers.</summary>
+    private const int MaxBacklogFetchesPerBroker = 16;
+
+    private static readonly TimeSpan MaxQueueTime = TimeSpan.FromSeconds(5);
+
+    private readonly ConcurrentDictionary<int, SemaphoreSlim> _backlogFetches = new();
     private readonly ConcurrentDictionary<BrokerEndpoint, ConcurrentStack<ConnectionSlot>> _idle = new();
     private readonly CancellationTokenSource _closing = new();
+
+    /// <summary>Fetches records that exist. Such fetches queue up, because none of them waits in the broker.</summary>
+    public async Task<BatchResponse> FetchBacklogAsync(
+        int broker, BatchReader reader, IReadOnlyList<FetchPosition> positions)
+    {
+        var permits = _backlogFetches.GetOrAdd(broker, static _ => new SemaphoreSlim(MaxBacklogFetchesPerBroker));
+        if (!await permits.WaitAsync(MaxQueueTime, _closing.Token))
+            throw new KafkaException(ErrorCode.RequestTimedOut, $"Earlier fetches from broker {broker} are in flight.");
+        try
+        {
+            return await FetchAsync(broker, reader, positions);
+        }
+        finally
+        {
+            permits.Release();
+        }
+    }
 
     /// <summary>It cannot be canceled, because the connection is busy until the broker has responded.</summary>
     public async Task<BatchResponse> FetchAsync(int broker, BatchReader reader, IReadOnlyList<FetchPosition> positions)

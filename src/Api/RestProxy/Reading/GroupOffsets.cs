@@ -18,11 +18,13 @@ internal sealed class GroupOffsets(ClusterGateway gateway, string group, TopicOf
     {
         var resumed = offsets.Resumed();
         // In this order, the initial offsets are no later than those of a member that commits at the same time.
-        var initial = await offsets.InitialAsync(cancellation);
-        var committed = await CommittedAsync(cancellation);
+        if (!offsets.Partitions.All(resumed.ContainsKey))
+            await offsets.InitialAsync(cancellation);
+        var lookup = CommittedAsync(cancellation);
+        await Task.WhenAll(offsets.LoadBoundsAsync(cancellation), lookup);
+        var committed = await lookup;
         // If the group has offsets in other partitions, this one was added since, and all of it is new.
-        if (committed.Count > 0)
-            initial = await offsets.LogStartsAsync(cancellation);
+        var initial = await (committed.Count > 0 ? offsets.LogStartsAsync(cancellation) : offsets.InitialAsync(cancellation));
         var start = PositionVector.Of(offsets.Topic.Id, group, member);
         start.Turn = _committedTurn;
         var fresh = new Dictionary<int, long>();
@@ -64,11 +66,26 @@ internal sealed class GroupOffsets(ClusterGateway gateway, string group, TopicOf
     /// </param>
     /// <param name="cancellation">Cancels the requests.</param>
     public async Task<bool> TryCommitAsync(
-        IReadOnlyDictionary<int, long> next, GroupMemberId? member, bool renews, CancellationToken cancellation)
+        IReadOnlyDictionary<int, long> next, GroupMemberId? member, bool renews, CancellationToken cancellation) =>
+        next.Count == 0 || await TryCommitAsync(next, await CommittedAsync(cancellation), member, renews, cancellation);
+
+    /// <summary>Commits the request's position, after checking it against the partitions.</summary>
+    /// <returns>False if the group has rebalanced.</returns>
+    public async Task<bool> TryCommitPositionAsync(GroupMemberId? member, CancellationToken cancellation)
     {
+        var next = offsets.Resumed();
         if (next.Count == 0)
             return true;
-        var committed = await CommittedAsync(cancellation);
+        var committed = CommittedAsync(cancellation);
+        await Task.WhenAll(offsets.RequireNotBeyondEndAsync(cancellation), committed);
+        var renews = member is null || PollingMember.IsPolling(member);
+        return await TryCommitAsync(next, await committed, member, renews, cancellation);
+    }
+
+    private async Task<bool> TryCommitAsync(
+        IReadOnlyDictionary<int, long> next, Dictionary<int, long> committed, GroupMemberId? member, bool renews,
+        CancellationToken cancellation)
+    {
         var ahead = next.Where(one => one.Value > committed.GetValueOrDefault(one.Key, -1)).ToDictionary();
         var sent = renews ? next.Where(one => one.Value >= committed.GetValueOrDefault(one.Key, -1)).ToDictionary() : ahead;
         // A member that has left, or was too slow, can still commit while the group is empty.

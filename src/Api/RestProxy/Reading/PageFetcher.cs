@@ -21,12 +21,12 @@ internal sealed class PageFetcher(ClusterGateway gateway, FetchConnections conne
     public bool IsFetching(int partition) => _inFlight.ContainsKey(LeaderOf(partition));
 
     /// <summary>Sends a fetch to each idle leader. Earlier partitions get its byte budget first.</summary>
-    public void Start(IEnumerable<int> partitions, PositionVector position, BatchReader reader)
+    public void Start(IEnumerable<int> partitions, PositionVector position, BatchReader reader, bool isBacklog)
     {
         foreach (var led in partitions.GroupBy(LeaderOf).Where(led => !_inFlight.ContainsKey(led.Key)))
         {
             var positions = led.Select(one => new FetchPosition(offsets.At(one), position.Next[one], offsets.Topic.Id));
-            _inFlight[led.Key] = FetchAsync(led.Key, reader, [.. positions]);
+            _inFlight[led.Key] = FetchAsync(led.Key, reader, [.. positions], isBacklog);
         }
     }
 
@@ -62,11 +62,14 @@ internal sealed class PageFetcher(ClusterGateway gateway, FetchConnections conne
 
     private int LeaderOf(int partition) => _topic.Partition(partition)?.LeaderId ?? -1;
 
-    private async Task<List<Fetched>> FetchAsync(int leader, BatchReader reader, List<FetchPosition> positions)
+    private async Task<List<Fetched>> FetchAsync(
+        int leader, BatchReader reader, List<FetchPosition> positions, bool isBacklog)
     {
         try
         {
-            using var response = await connections.FetchAsync(leader, reader, positions);
+            using var response = isBacklog
+                ? await connections.FetchBacklogAsync(leader, reader, positions)
+                : await connections.FetchAsync(leader, reader, positions);
             return positions.ConvertAll(one => Parse(one, response.Partitions.GetValueOrDefault(one.Partition)));
         }
         catch (KafkaException error)

@@ -15,6 +15,9 @@ internal sealed class PageReader(ClusterGateway gateway, PageFetcher fetcher, Ra
 {
     private const int AssumedRecordBytes = 1024;
 
+    /// <summary>A fetch ends with the last batch that fits, so one of the page's exact size needs a second fetch.</summary>
+    private const double FetchMargin = 1.25;
+
     /// <summary>How long a slow leader holds up the records of the other leaders.</summary>
     private static readonly TimeSpan SlowLeaderWait = TimeSpan.FromSeconds(1);
 
@@ -73,7 +76,7 @@ internal sealed class PageReader(ClusterGateway gateway, PageFetcher fetcher, Ra
                 return null;
             await fetcher.RefreshIfStaleAsync(cancellation);
             var partitions = backlog.Count == 0 ? Position.InTurn() : Needed(backlog, wanted, keepsTurns);
-            fetcher.Start(partitions, Position, ReaderFor(wanted, left));
+            fetcher.Start(partitions, Position, ReaderFor(wanted, left), isBacklog: backlog.Count > 0);
             foreach (var fetched in await fetcher.WaitAsync(keepsTurns && turnLeft < left ? turnLeft : left, cancellation))
             {
                 // The next request reports the error, so that the records before it can be read.
@@ -146,7 +149,7 @@ internal sealed class PageReader(ClusterGateway gateway, PageFetcher fetcher, Ra
     private BatchReader ReaderFor(int wanted, TimeSpan left)
     {
         var consumer = gateway.Consumer;
-        var bytes = Math.Min(Math.Min(wanted * _bytesPerOffset, MaxBytes), consumer.MaxPartitionFetchBytes);
+        var bytes = Math.Min(Math.Min(wanted * _bytesPerOffset * FetchMargin, MaxBytes), consumer.MaxPartitionFetchBytes);
         var waitMs = Math.Min(Math.Ceiling(left.TotalMilliseconds), consumer.FetchMaxWaitMs);
         return new BatchReader((int)Math.Max(bytes, 1), (int)Math.Max(waitMs, 1)) { ReadsCommitted = ReadsCommitted };
     }

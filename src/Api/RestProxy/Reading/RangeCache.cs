@@ -16,7 +16,7 @@ internal readonly record struct RangeKey(Guid Caller, Uuid TopicId, int Partitio
 /// </summary>
 internal sealed class RangeCache(TimeProvider time)
 {
-    public const long MaxBytes = 64 << 20;
+    public const long MaxBytes = 32 << 20;
 
     private const long MaxAgeMs = 60_000;
 

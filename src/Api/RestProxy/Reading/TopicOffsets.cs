@@ -9,7 +9,7 @@ namespace Platform.Api.RestProxy.Reading;
 /// <summary>Turns the start of a read into offsets, and checks them against the partitions.</summary>
 internal sealed class TopicOffsets(ClusterGateway gateway, TopicMetadata topic, IReadOnlyList<int> partitions, ReadStart from)
 {
-    private readonly Dictionary<OffsetSpec, Dictionary<int, long>> _lookups = [];
+    private readonly Dictionary<OffsetSpec, Task<Dictionary<int, long>>> _lookups = [];
 
     public TopicMetadata Topic => topic;
 
@@ -25,6 +25,10 @@ internal sealed class TopicOffsets(ClusterGateway gateway, TopicMetadata topic, 
     /// <summary>The offsets up to which the partitions can be read now.</summary>
     public Task<Dictionary<int, long>> EndsAsync(CancellationToken cancellation) =>
         LookUpAsync(OffsetSpec.Latest, cancellation);
+
+    /// <summary>Looks up both ends of the partitions at the same time, for later calls.</summary>
+    public Task LoadBoundsAsync(CancellationToken cancellation) =>
+        Task.WhenAll(EndsAsync(cancellation), LogStartsAsync(cancellation));
 
     /// <summary>The offsets of the request's position. Empty if it has none, or if it may skip that of another topic.</summary>
     /// <exception cref="ProblemException">41001 for the position of another topic.</exception>
@@ -110,10 +114,15 @@ internal sealed class TopicOffsets(ClusterGateway gateway, TopicMetadata topic, 
         return partitions.ToDictionary(partition => partition, partition => Math.Max(starts[partition], Math.Min(offset, ends[partition])));
     }
 
-    private async Task<Dictionary<int, long>> LookUpAsync(OffsetSpec spec, CancellationToken cancellation)
+    private Task<Dictionary<int, long>> LookUpAsync(OffsetSpec spec, CancellationToken cancellation)
     {
-        if (_lookups.TryGetValue(spec, out var known))
-            return known;
+        if (!_lookups.TryGetValue(spec, out var lookup))
+            _lookups[spec] = lookup = ListAsync(spec, cancellation);
+        return lookup;
+    }
+
+    private async Task<Dictionary<int, long>> ListAsync(OffsetSpec spec, CancellationToken cancellation)
+    {
         var readCommitted = IsolationLevel == IsolationLevel.ReadCommitted;
         var found = await gateway.Admin.ListOffsetsAsync(partitions.ToDictionary(At, _ => spec), readCommitted, cancellation);
         var offsets = new Dictionary<int, long>();
@@ -123,6 +132,6 @@ internal sealed class TopicOffsets(ClusterGateway gateway, TopicMetadata topic, 
                 throw new ProblemException(KafkaProblems.CodeOf(result.Error), $"{partition}: {result.Error.Describe()}");
             offsets[partition.Partition] = result.Offset;
         }
-        return _lookups[spec] = offsets;
+        return offsets;
     }
 }

@@ -99,7 +99,7 @@ internal static class ConsumeEndpoints
 
     private static async Task PageAsync(HttpContext context, TopicOffsets offsets, ConsumeQuery query, string self)
     {
-        var page = new RecordPages(context, query);
+        using var page = new RecordPages(context, query);
         var position = await offsets.StartAsync(context.RequestAborted);
         await page.FillAsync(offsets, position, TimeSpan.FromMilliseconds(query.WaitMs));
         var kept = from name in KeptParameters

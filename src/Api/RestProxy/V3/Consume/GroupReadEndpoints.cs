@@ -65,7 +65,7 @@ internal static class GroupReadEndpoints
         query.From.Position?.RequireUsableBy(request.Group);
         using var slot = ReaderSlot.Take();
         var (assignment, wait) = await WaitForPartitionsAsync(context, member, LastOf(query, topic, memberId), query.WaitMs);
-        var page = new RecordPages(context, query);
+        using var page = new RecordPages(context, query);
         var position = PositionVector.Of(topic.Id, request.Group, assignment.Member);
         if (assignment.Partitions.Count > 0)
         {
@@ -87,9 +87,7 @@ internal static class GroupReadEndpoints
         var topic = await TopicEndpoints.RequireAsync(gateway, topicName, cancellation);
         var from = new ReadStart(position, Place: null, Offset: null) { IsolationLevel = IsolationLevel.ReadUncommitted };
         var offsets = new TopicOffsets(gateway, topic, [.. position.Next.Keys], from);
-        await offsets.RequireNotBeyondEndAsync(cancellation);
-        var renews = position.Member is null || PollingMember.IsPolling(position.Member);
-        if (!await new GroupOffsets(gateway, group, offsets).TryCommitAsync(offsets.Resumed(), position.Member, renews, cancellation))
+        if (!await new GroupOffsets(gateway, group, offsets).TryCommitPositionAsync(position.Member, cancellation))
         {
             throw new ProblemException(40903,
                 $"Group {group} has rebalanced since this position was read. Continue reading, and commit a later position.");

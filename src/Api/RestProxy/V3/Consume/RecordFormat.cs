@@ -52,6 +52,9 @@ internal static class RecordFormats
 
     private static bool IsJson(ReadOnlySpan<byte> data)
     {
+        // The reader reports other text with an exception, which takes far longer than reading a record.
+        if (!HasJsonEnds(data.Trim(" \t\r\n"u8)))
+            return false;
         try
         {
             var reader = new Utf8JsonReader(data, new JsonReaderOptions { MaxDepth = MaxDepth });
@@ -64,4 +67,11 @@ internal static class RecordFormats
             return false;
         }
     }
+
+    private static bool HasJsonEnds(ReadOnlySpan<byte> data) => data switch
+    {
+        [(byte)'{', .., (byte)'}'] or [(byte)'[', .., (byte)']'] or [(byte)'"', .., (byte)'"'] => true,
+        [(byte)'-' or (>= (byte)'0' and <= (byte)'9'), ..] => !data.ContainsAnyExcept("0123456789+-.eE"u8),
+        _ => data.SequenceEqual("true"u8) || data.SequenceEqual("false"u8) || data.SequenceEqual("null"u8),
+    };
 }

@@ -1,16 +1,16 @@
-using System.Buffers;
 using System.Text;
 using Platform.Api.Http;
 using Platform.Api.RestProxy.Reading;
 using Platform.Api.Serialization;
 using Platform.Client.Consuming;
+using Platform.Protocol.Compression;
 
 namespace Platform.Api.RestProxy.V3.Consume;
 
 /// <summary>Fills and sends one page of records.</summary>
-internal sealed class RecordPages(HttpContext context, ConsumeQuery query)
+internal sealed class RecordPages(HttpContext context, ConsumeQuery query) : IDisposable
 {
-    private readonly ArrayBufferWriter<byte> _records = new();
+    private readonly PooledBuffer _records = new();
     private readonly SchemaSerializer _serializer = context.RequestServices.GetRequiredService<SchemaSerializer>();
     private int _count;
     private int _filteredOut;
@@ -26,14 +26,20 @@ internal sealed class RecordPages(HttpContext context, ConsumeQuery query)
     /// <param name="position">The position after the page.</param>
     /// <param name="self">The URL of the route.</param>
     /// <param name="next">The URL of the next page, or null if it has none.</param>
-    public Task WriteAsync(PositionVector position, string self, string? next)
+    public async Task WriteAsync(PositionVector position, string self, string? next)
     {
         var links = $$"""{"self":"{{self}}","next":{{(next is null ? "null" : $"\"{next}\"")}}}""";
         var head = $$"""{"kind":"KafkaRecordList","metadata":{{links}},"position":"{{position}}","data":[""";
         context.Response.ContentType = MediaTypes.Json;
-        byte[] body = [.. Encoding.UTF8.GetBytes(head), .. _records.WrittenSpan, .. "]}"u8];
-        return AnswerBody.WriteAsync(context, body);
+        using var body = new PooledBuffer(Encoding.UTF8.GetByteCount(head) + _records.Length + "]}"u8.Length);
+        Encoding.UTF8.GetBytes(head, body);
+        body.Write(_records.WrittenSpan);
+        body.Write("]}"u8);
+        _records.Dispose();
+        await AnswerBody.WriteAsync(context, body.Written);
     }
+
+    public void Dispose() => _records.Dispose();
 
     private static long SizeOf(in ConsumeResult record) => (record.Key?.Length ?? 0) + (record.Value?.Length ?? 0);
 
@@ -64,7 +70,7 @@ internal sealed class RecordPages(HttpContext context, ConsumeQuery query)
                 continue;
             }
             // One record larger than the limit is returned alone, or it could never be read.
-            if (_count == query.MaxRecords || (_count > 0 && _records.WrittenCount + SizeOf(record) > query.MaxBytes))
+            if (_count == query.MaxRecords || (_count > 0 && _records.Length + SizeOf(record) > query.MaxBytes))
                 return false;
             if (_count++ > 0)
                 _records.Write(","u8);
