@@ -3,7 +3,7 @@ using System.Net.Http.Json;
 namespace Platform.Compatibility;
 
 /// <summary>Two clusters with the same typed topics. Clients are generated from the first one, and run against the second one.</summary>
-public sealed class GeneratedClientFixture : IAsyncLifetime
+public class GeneratedClientFixture : IAsyncLifetime
 {
     /// <summary>The topics, each with a schema and optionally a sample value that the clients copy.</summary>
     public static IEnumerable<JsonProperty> Topics =>
@@ -18,8 +18,8 @@ public sealed class GeneratedClientFixture : IAsyncLifetime
     /// <inheritdoc/>
     public async Task InitializeAsync()
     {
-        Source = await StartAsync();
-        Target = await StartAsync();
+        Source = await StartAsync(await SourceBinaryAsync());
+        Target = await StartAsync(TestCommand.Platform());
     }
 
     /// <inheritdoc/>
@@ -29,9 +29,11 @@ public sealed class GeneratedClientFixture : IAsyncLifetime
         await Target.DisposeAsync();
     }
 
-    private static async Task<PlatformProcess> StartAsync()
+    protected virtual Task<TestCommand> SourceBinaryAsync() => Task.FromResult(TestCommand.Platform());
+
+    private static async Task<PlatformProcess> StartAsync(TestCommand binary)
     {
-        var platform = await PlatformProcess.StartAsync();
+        var platform = await PlatformProcess.StartAsync(binary);
         using var http = new HttpClient();
         var clusters = await http.GetFromJsonAsync<JsonElement>(new Uri(platform.Rest, "/v3/clusters"));
         var topics = new Uri(platform.Rest, $"/v3/clusters/{clusters.GetProperty("data")[0].GetProperty("cluster_id")}/topics");
@@ -45,6 +47,8 @@ public sealed class GeneratedClientFixture : IAsyncLifetime
             if (topic.Value.TryGetProperty("sample", out var data))
                 await PostAsync(new Uri(platform.Rest, $"/v3/topics/{topic.Name}/records"), new { value = new { data } });
         }
+        // The manual creates this topic with a route that an earlier release lacks.
+        await PostAsync(topics, new { topic_name = "parcels" });
         var createQueue = Manual.Blocks("queues.md", "sh")[0]
             .Replace("localhost:8082", platform.Rest.Authority, StringComparison.Ordinal)
             .Replace("localhost:8081", platform.Registry.Authority, StringComparison.Ordinal);
