@@ -41,7 +41,7 @@ public sealed class StreamCredentialTests(SecuredCluster cluster) : IClassFixtur
     }
 
     [Fact]
-    public async Task A_caller_without_Write_is_told_that_ACL()
+    public async Task The_error_for_a_caller_without_Write_names_that_ACL()
     {
         await cluster.Admin.SetScramPasswordAsync("viewer", "secret");
         await cluster.Admin.CreateAclsAsync([new AclBinding(

@@ -89,7 +89,7 @@ public sealed class KafkaPropertiesTests
         lines.Select(line => line.Split('=', 2)).Select(parts => KeyValuePair.Create(parts[0], parts[1]));
 
     [Fact]
-    public void The_empty_value_of_a_parent_section_is_no_property()
+    public void The_empty_value_of_a_parent_section_is_not_a_property()
     {
         var properties = Configuration("BootstrapServers=", "BootstrapServers:0=a:9092", "Consumer=", "Consumer:GroupId=billing");
 

@@ -12,7 +12,7 @@ internal sealed class CircuitBreaker
     /// <summary>An endpoint that is too busy for one message this often, and takes others, has a problem with it.</summary>
     public const int FreeBusyResponses = 20;
 
-    /// <summary>Stands in for the Retry-After that a 429 lacks.</summary>
+    /// <summary>The delay after a 429 without Retry-After.</summary>
     public const int RateLimitBackoffMs = 1_000;
 
     public const int MinProbeIntervalMs = 100;
