@@ -1,6 +1,8 @@
 using System.Runtime.Versioning;
+using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Platform.Commands;
+using Platform.Hosting;
 
 namespace Platform.Tests;
 
@@ -54,6 +56,50 @@ public sealed class CertificateAuthorityTests : IDisposable
         Assert.Equal(before, File.ReadAllText(PathOf("node.pem")));
         foreach (var secret in new[] { "node.pem", "ca.key" })
             Assert.Equal(UnixFileMode.UserRead | UnixFileMode.UserWrite, File.GetUnixFileMode(PathOf(secret)));
+    }
+
+    [Fact]
+    public void A_certificate_names_the_key_of_its_CA_as_strict_verification_requires()
+    {
+        Create("node");
+
+        using var authority = X509CertificateLoader.LoadCertificateFromFile(PathOf("ca.pem"));
+        using var node = X509Certificate2.CreateFromPemFile(PathOf("node.pem"));
+        Assert.Equal(
+            authority.Extensions.OfType<X509SubjectKeyIdentifierExtension>().Single().SubjectKeyIdentifierBytes.ToArray(),
+            node.Extensions.OfType<X509AuthorityKeyIdentifierExtension>().Single().KeyIdentifier!.Value.ToArray());
+    }
+
+    [Fact]
+    public void A_CA_without_a_key_identifier_still_signs()
+    {
+        using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
+        var request = new CertificateRequest("CN=Platform", key, HashAlgorithmName.SHA256);
+        request.CertificateExtensions.Add(new X509BasicConstraintsExtension(true, false, 0, true));
+        using var authority = request.CreateSelfSigned(DateTimeOffset.UtcNow.AddDays(-1), DateTimeOffset.UtcNow.AddYears(2));
+        File.WriteAllText(PathOf("ca.pem"), authority.ExportCertificatePem());
+        File.WriteAllText(PathOf("ca.key"), key.ExportPkcs8PrivateKeyPem());
+
+        Assert.Equal(0, Create("node"));
+    }
+
+    [Fact]
+    public void PEM_files_end_with_a_line_break_so_that_they_can_be_concatenated()
+    {
+        Create("node");
+
+        Assert.All(["ca.pem", "ca.key", "node.pem"], file => Assert.EndsWith("-----\n", File.ReadAllText(PathOf(file))));
+    }
+
+    [Fact]
+    public void An_expired_certificate_is_an_error_and_is_not_overwritten()
+    {
+        var past = new FakeClock(DateTimeOffset.UtcNow.AddDays(-10).ToUnixTimeMilliseconds());
+        var expired = CertificateAuthority.Open(_directory, past).Issue("node", days: 1);
+        File.WriteAllText(PathOf("node.pem"), expired);
+
+        Assert.Equal(1, Create("node"));
+        Assert.Equal(expired, File.ReadAllText(PathOf("node.pem")));
     }
 
     [Theory]

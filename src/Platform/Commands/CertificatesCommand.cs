@@ -1,4 +1,5 @@
 using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
 using Platform.Hosting;
 
 namespace Platform.Commands;
@@ -52,7 +53,7 @@ internal static class CertificatesCommand
     {
         var path = Path.Combine(directory, $"{name}.pem");
         if (File.Exists(path))
-            return $"{path} already exists and was kept";
+            return DescribeKept(path);
         CertificateAuthority.WriteSecret(path, authority.Issue(name, days));
         File.WriteAllLines(Path.Combine(directory, $"{name}.properties"),
         [
@@ -64,5 +65,18 @@ internal static class CertificatesCommand
             $"ssl.keystore.location={PropertiesValue.Escape(path)}",
         ]);
         return path;
+    }
+
+    /// <exception cref="CryptographicException">The certificate has expired, or the file has none.</exception>
+    private static string DescribeKept(string path)
+    {
+        var text = File.ReadAllText(path);
+        if (!text.Contains("BEGIN CERTIFICATE", StringComparison.Ordinal))
+            throw new CryptographicException($"{path} has no certificate. Remove the file, and run the command again");
+        using var kept = X509Certificate2.CreateFromPem(text);
+        var expiry = kept.NotAfter.ToUniversalTime();
+        if (expiry < TimeProvider.System.GetUtcNow().UtcDateTime)
+            throw new CryptographicException($"{path} expired on {expiry:u}. Remove the file, and run the command again");
+        return $"{path} already exists and was kept. It expires on {expiry:u}";
     }
 }

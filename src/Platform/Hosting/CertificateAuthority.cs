@@ -26,9 +26,12 @@ internal sealed class CertificateAuthority
         var request = new CertificateRequest("CN=Platform", own, HashAlgorithmName.SHA256);
         request.CertificateExtensions.Add(new X509BasicConstraintsExtension(true, false, 0, true));
         request.CertificateExtensions.Add(new X509KeyUsageExtension(X509KeyUsageFlags.KeyCertSign, true));
+        // Strict verification, which is Python's default, requires the key identifiers of RFC 5280.
+        request.CertificateExtensions.Add(new X509SubjectKeyIdentifierExtension(request.PublicKey, false));
         var made = request.CreateSelfSigned(now.AddDays(-1), now.AddYears(YearsOfAuthority));
-        WriteSecret(key, own.ExportPkcs8PrivateKeyPem());
-        File.WriteAllText(certificate, made.ExportCertificatePem());
+        // With the final line break, PEM files can be concatenated.
+        WriteSecret(key, $"{own.ExportPkcs8PrivateKeyPem()}\n");
+        File.WriteAllText(certificate, $"{made.ExportCertificatePem()}\n");
         return new(made, now);
     }
 
@@ -44,6 +47,10 @@ internal sealed class CertificateAuthority
         var request = new CertificateRequest(subject.Build(), key, HashAlgorithmName.SHA256);
         request.CertificateExtensions.Add(new X509EnhancedKeyUsageExtension([new Oid(ServerUse), new Oid(ClientUse)], false));
         request.CertificateExtensions.Add(Hosts([name, .. hosts]));
+        request.CertificateExtensions.Add(new X509SubjectKeyIdentifierExtension(request.PublicKey, false));
+        // The CA of an earlier release has no key identifier.
+        if (_certificate.Extensions.OfType<X509SubjectKeyIdentifierExtension>().FirstOrDefault() is { } issuer)
+            request.CertificateExtensions.Add(X509AuthorityKeyIdentifierExtension.CreateFromSubjectKeyIdentifier(issuer));
         using var made = request.Create(_certificate, _now.AddHours(-1), _now.AddDays(days), RandomNumberGenerator.GetBytes(16));
         return $"{made.ExportCertificatePem()}\n{key.ExportPkcs8PrivateKeyPem()}\n";
     }
