@@ -10,6 +10,9 @@ public sealed partial class BrokerConnection
     private const double EarliestRenewal = 0.85;
     private const double LatestRenewal = 0.95;
 
+    /// <summary>A timer accepts at most 49 days, but a token can last for years. Its session is renewed early.</summary>
+    private const long MaxRenewalDelayMs = 30L * 24 * 60 * 60 * 1000;
+
     private readonly record struct Held(ProtocolWriter Frame, PendingRequest? Pending, TaskCompletionSource? Sent);
 
     private Queue<Held>? _held;
@@ -34,8 +37,8 @@ public sealed partial class BrokerConnection
     private void ScheduleRenewal(ISaslCredential credential, long lifetimeMs)
     {
         var share = EarliestRenewal + ((LatestRenewal - EarliestRenewal) * Background.NewRandom(_options.TimeProvider).NextDouble());
-        var timer = _options.TimeProvider.CreateTimer(
-            _ => _ = RenewAsync(credential), null, TimeSpan.FromMilliseconds(lifetimeMs * share), Timeout.InfiniteTimeSpan);
+        var delay = TimeSpan.FromMilliseconds(Math.Min(lifetimeMs, MaxRenewalDelayMs) * share);
+        var timer = _options.TimeProvider.CreateTimer(_ => _ = RenewAsync(credential), null, delay, Timeout.InfiniteTimeSpan);
         lock (_lock)
         {
             _renewal?.Dispose();

@@ -79,6 +79,18 @@ public sealed class LoginTests
         Assert.Equal(2, login.Principals.Count);
     }
 
+    [Fact]
+    public async Task A_session_can_last_longer_than_a_timer()
+    {
+        var login = Login("SCRAM-SHA-512");
+        login.SessionLifetimeMs = (long)TimeSpan.FromDays(3650).TotalMilliseconds;
+        await using var cluster = Cluster(login);
+
+        using var connection = await ConnectAsync(cluster, Security("SCRAM-SHA-512", "alice", "pass ü"), TimeProvider.System);
+
+        Assert.NotEmpty((await connection.SendAsync(new MetadataRequest())).Brokers);
+    }
+
     private static Func<ISaslServer> Server(string mechanism) => () => mechanism == "PLAIN"
         ? new PlainServer(user => user == "alice" ? "pass ü" : null)
         : new ScramServer(ScramMechanism.Sha512, user => Users.TryGetValue(user, out var known)
