@@ -14,6 +14,9 @@ internal sealed class ClientRaftTransport(
     /// <summary>How long the last words of a leader that stops may take.</summary>
     private static readonly TimeSpan FarewellLimit = TimeSpan.FromSeconds(1);
 
+    /// <summary>The other node logs each denial, and only an operator can end them.</summary>
+    private static readonly TimeSpan DenialBackoff = TimeSpan.FromSeconds(1);
+
     private readonly ConcurrentDictionary<Task, bool> _farewells = new();
     private readonly ConcurrentDictionary<string, bool> _refusals = new();
     private readonly CancellationTokenSource _stopped = new();
@@ -56,6 +59,8 @@ internal sealed class ClientRaftTransport(
             response = await ExchangeAsync(connection, request);
             _unreachable.OnResponse(nodeId);
             TellRefusal(RefusalExplainer.Quorum(response, nodeId, clusterId));
+            if (RefusalExplainer.IsDenied(response))
+                await Task.Delay(DenialBackoff, time, _stopped.Token);
         }
         catch (Exception error) when (error is KafkaException or OperationCanceledException or ObjectDisposedException)
         {

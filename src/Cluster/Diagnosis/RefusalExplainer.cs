@@ -39,8 +39,14 @@ public static class RefusalExplainer
         ErrorCode.InvalidVoterKey => $"the process at the address of node {nodeId} is not that voter (INVALID_VOTER_KEY). Check "
             + "that its node.id matches its entry in the voter list. If its disk was replaced and "
             + "controller.quorum.auto.join.enable is off, remove the voter with `platform quorum remove-voter` and add it again",
+        ErrorCode.ClusterAuthorizationFailed => $"node {nodeId} did not authorize this node (CLUSTER_AUTHORIZATION_FAILED). "
+            + "Its log names this node's principal. Add that principal to super.users on all nodes, or grant it "
+            + "ClusterAction, Create and Describe on the cluster",
         _ => null,
     };
+
+    /// <summary>Whether another node of the quorum denied a request for lack of an ACL.</summary>
+    public static bool IsDenied(IResponse response) => CodeOf(response) == ErrorCode.ClusterAuthorizationFailed;
 
     private static string OtherCluster(string? clusterId) =>
         $"this node's log directories belong to cluster {clusterId}, but the other node belongs to a different cluster. "

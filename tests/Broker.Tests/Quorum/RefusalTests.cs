@@ -39,6 +39,20 @@ public sealed class RefusalTests : IAsyncLifetime
         await ReplicatedTopic.CreateAsync(_cluster, "orders", replicas: 1);
     }
 
+    [Fact]
+    public async Task A_node_without_ClusterAction_learns_how_to_be_authorized()
+    {
+        await _cluster.DisposeAsync();
+        _cluster = await TestCluster.StartAsync(
+            ["broker,controller"], new() { ["authorizer.class.name"] = "org.apache.kafka.metadata.authorizer.StandardAuthorizer" });
+
+        await AskAsync("", new FetchRequest());
+
+        var line = Assert.Single(_log.Lines);
+        Assert.Contains("node 1 did not authorize this node", line, StringComparison.Ordinal);
+        Assert.Contains("super.users", line, StringComparison.Ordinal);
+    }
+
     private static VoteRequest Candidature() => new()
     {
         Topics =
