@@ -46,7 +46,11 @@ internal sealed class AuthenticationMiddleware(
         {
             context.RequestServices = own;
             var accepted = own.GetRequiredService<Caller>().Login!.Newest.Credentials;
-            context.Features.Set(new LoggedInAs(accepted.Name, accepted.Header) { NameByClaims = accepted.NameByClaims });
+            context.Features.Set(new LoggedInAs(accepted.Name, accepted.Header)
+            {
+                NameByClaims = accepted.NameByClaims,
+                Principal = accepted.Principal,
+            });
             return RunWhileValidAsync(context, credentials);
         }, context.RequestAborted);
     }

@@ -27,6 +27,17 @@ internal sealed class CallerCredentials
     /// <summary>Who it is, the same for every login of the same user.</summary>
     public string Name => $"{_method} {_user}";
 
+    /// <summary>The caller as ACLs name it, for error messages. Not every broker reports the user of a token.</summary>
+    public string Principal
+    {
+        get
+        {
+            if (_method != AuthenticationMethods.Bearer)
+                return $"User:{_user}";
+            return NameByClaims is null ? "The token's user" : _user;
+        }
+    }
+
     /// <summary>The name that the claims of a token gave before a broker reported its user; null when there is no other.</summary>
     public string? NameByClaims { get; private init; }
 

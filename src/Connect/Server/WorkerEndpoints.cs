@@ -46,12 +46,15 @@ internal static class WorkerEndpoints
     // Validation counts as a change, because it makes the worker connect to the systems that the configs name.
     private static async Task AuthorizeAsync(HttpContext context)
     {
-        if (LoggedInAs.NameOf(context) is not { } user)
+        if (LoggedInAs.NameOf(context) is null)
             return;
         var required = HttpMethods.IsGet(context.Request.Method) ? AclOperation.Describe : AclOperation.Alter;
         var granted = await context.RequestServices.GetRequiredService<CallerRights>().OfClusterAsync(context.RequestAborted);
         if (!granted.Contains(required))
-            throw new ProblemException(StatusCodes.Status403Forbidden, $"User:{user} is not authorized. Grant it {required} on the cluster.");
+        {
+            throw new ProblemException(StatusCodes.Status403Forbidden,
+                $"{LoggedInAs.PrincipalOf(context)} is not authorized. Grant it {required} on the cluster.");
+        }
     }
 
     private static async Task<ServerInfo> GetServerInfoAsync(Worker worker, CancellationToken cancellation)

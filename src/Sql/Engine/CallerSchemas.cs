@@ -28,7 +28,7 @@ internal sealed class CallerSchemas(SqlCaller caller)
         if ((await caller.Admin.AuthorizedClusterOperationsAsync(cancellation)).Contains(AclOperation.Describe))
             return;
         // The message names no subject, because a schema id must not reveal its subject.
-        throw new SqlServiceException(SqlErrorCodes.Forbidden, $"{caller.Name} may not read a schema that the statement uses, "
+        throw new SqlServiceException(SqlErrorCodes.Forbidden, $"{caller.Principal} may not read a schema that the statement uses, "
             + "or one that it references. That requires READ or WRITE on a topic with this schema, or DESCRIBE on the cluster.");
     }
 

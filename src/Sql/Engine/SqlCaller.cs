@@ -8,6 +8,9 @@ namespace Platform.Sql.Engine;
 /// <param name="Name">Null if the server has no authentication.</param>
 internal sealed record SqlCaller(AdminClient Admin, string? Name)
 {
+    /// <summary>The caller as ACLs name it, for error messages.</summary>
+    public string? Principal { get; init; }
+
     public ClientOptions Client => Admin.Cluster.Options;
 
     public async Task<bool> MayAsync(AclOperation operation, IEnumerable<string> topics, CancellationToken cancellation) =>
@@ -17,7 +20,7 @@ internal sealed record SqlCaller(AdminClient Admin, string? Name)
     {
         if (await FirstDeniedAsync(operation, topics, cancellation) is { } topic)
             throw new SqlServiceException(
-                SqlErrorCodes.Forbidden, $"{Name} lacks the {operation.ToString().ToUpperInvariant()} permission on the topic '{topic}'.");
+                SqlErrorCodes.Forbidden, $"{Principal} lacks the {operation.ToString().ToUpperInvariant()} permission on the topic '{topic}'.");
     }
 
     // A topic that does not exist has no data to protect, and a query that uses it could otherwise never be terminated.

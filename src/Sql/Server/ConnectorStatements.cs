@@ -16,9 +16,12 @@ internal sealed class ConnectorStatements(Func<IReadOnlyDictionary<string, strin
     {
         // The worker sees the server's credentials, so the caller needs here what the worker would require.
         var needed = statement is CreateConnector or DropConnector ? AclOperation.Alter : AclOperation.Describe;
-        if (LoggedInAs.NameOf(context) is { } user
+        if (LoggedInAs.NameOf(context) is not null
             && !(await context.RequestServices.GetRequiredService<CallerRights>().OfClusterAsync(cancellation)).Contains(needed))
-            throw new SqlServiceException(SqlErrorCodes.Forbidden, $"{user} lacks the {needed.ToString().ToUpperInvariant()} permission on the cluster.");
+        {
+            throw new SqlServiceException(SqlErrorCodes.Forbidden,
+                $"{LoggedInAs.PrincipalOf(context)} lacks the {needed.ToString().ToUpperInvariant()} permission on the cluster.");
+        }
         using var connect = new ConnectClient(properties()
             ?? throw new SqlException($"This statement needs Kafka Connect. Set {ConnectHttp.UrlProperty} for the server.", statement.Position));
         try

@@ -78,7 +78,10 @@ internal static class SqlRequests
     }
 
     public static SqlCaller CallerOf(HttpContext context) =>
-        new(context.RequestServices.GetRequiredService<ClusterGateway>().Admin, LoggedInAs.NameOf(context));
+        new(context.RequestServices.GetRequiredService<ClusterGateway>().Admin, LoggedInAs.NameOf(context))
+        {
+            Principal = LoggedInAs.PrincipalOf(context),
+        };
 
     public static async Task<(SqlEngine Engine, SqlSession Session)> OpenAsync(HttpContext context, KsqlRequest request)
     {

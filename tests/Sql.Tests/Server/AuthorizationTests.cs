@@ -39,6 +39,8 @@ public sealed class AuthorizationTests(SecureDevFixture dev) : IClassFixture<Sec
         ];
         foreach (var statement in statements)
             Assert.Equal((statement, 40301), (statement, (await ann.ErrorOfAsync(statement)).Code));
+        foreach (var statement in (string[])["INSERT INTO open VALUES ('b', 2);", "SHOW CONNECTORS;"])
+            Assert.StartsWith("User:ann lacks", (await ann.ErrorOfAsync(statement)).Message);
         Assert.Equal(403, (int)(await ann.Http.PostAsync("/ksql/terminate", content: null)).StatusCode);
         Assert.Contains("CTAS_SUMS", (await admin.RunAsync("SHOW QUERIES;")).ToJsonString());
     }
