@@ -38,14 +38,14 @@ internal sealed class Connection
     private readonly string? _conflict;
 
     /// <exception cref="CommandException">The profile does not exist, or contradicts the file.</exception>
-    public Connection(ParseResult parsed)
+    public Connection(ParseResult parsed, bool hasUrlArgument = false)
     {
         _parsed = parsed;
         _file = Files.GetValue(parsed, static one => ClientProperties.Open(one.GetValue(CommandConfig)));
         var store = ProfileStore.Of(parsed);
         // An address on the command line may be another cluster, which must not receive the credentials of the current profile.
         var options = parsed.CommandResult.Command.Options;
-        var hasAddress = parsed.Has(ConnectUrl) || parsed.Has(RestProxy) || parsed.Has(SqlUrl)
+        var hasAddress = hasUrlArgument || parsed.Has(ConnectUrl) || parsed.Has(RestProxy) || parsed.Has(SqlUrl)
             || (options.Contains(BootstrapServer) ? parsed.Has(BootstrapServer) : parsed.Has(SchemaRegistry));
         var usesCurrent = !hasAddress && options.Contains(Profile);
         if ((parsed.GetValue(Profile) ?? (usesCurrent ? store.Current : null)) is not { } name)

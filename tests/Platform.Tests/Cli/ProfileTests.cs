@@ -69,6 +69,16 @@ public sealed class ProfileTests(CliCluster cluster)
     }
 
     [Fact]
+    public async Task A_SQL_statement_goes_to_the_server_of_the_profile_and_never_to_the_local_one()
+    {
+        var url = $"http://127.0.0.1:{Ports.Free()}";
+        await SucceedAsync($"profiles set with-sql -b {cluster.Servers} --set sql.url={url}");
+
+        Assert.Contains(url, (await RunAsync("sql --profile with-sql -e", "SHOW STREAMS;")).Errors);
+        Assert.Contains("the sql.url of this cluster is unknown", (await RunAsync("sql -e", "SHOW STREAMS;")).Errors);
+    }
+
+    [Fact]
     public async Task Properties_are_imported_changed_and_removed()
     {
         await SucceedAsync("profiles set edited --command-config", cluster.Write($"bootstrap.servers={cluster.Servers}\nssl.ca.location=ca.pem\na=1\n"));

@@ -9,7 +9,8 @@ internal static class SqlCommand
 {
     private static readonly Argument<string?> Url = new("url")
     {
-        Description = $"URL of the SQL server. Default: sql.url of --command-config, or {SqlHttpClient.DefaultUrl}.",
+        Description = "URL of the SQL server. Default: sql.url of the profile or --command-config; "
+            + $"{SqlHttpClient.DefaultUrl} if no cluster is given.",
         Arity = ArgumentArity.ZeroOrOne,
     };
 
@@ -20,7 +21,7 @@ internal static class SqlCommand
     public static Command Create() =>
         ClientCommand.Local(
             "sql", "Run SQL statements at a prompt, from a file, or from standard input.",
-            RunAsync, Url, Execute, ScriptFile, Define, Connection.CommandConfig);
+            RunAsync, Url, Execute, ScriptFile, Define, Connection.CommandConfig, Connection.Profile);
 
     /// <summary>Whether the command line opens the prompt.</summary>
     public static bool IsInteractive(ParseResult parsed) =>
@@ -30,7 +31,8 @@ internal static class SqlCommand
     {
         if (parsed.GetValue(Execute) is not null && parsed.GetValue(ScriptFile) is not null)
             throw new CommandException($"specify either {Execute.Name} or {ScriptFile.Name}");
-        using var connection = new Connection(parsed).Open(SqlHttpClient.Service, "the server's", parsed.GetValue(Url));
+        var url = parsed.GetValue(Url);
+        using var connection = new Connection(parsed, hasUrlArgument: url is not null).Open(SqlHttpClient.Service, "the server's", url);
         var shell = new SqlShell(connection, output, KeyValues.ParseAll(parsed.GetValue(Define)));
         output.IsEndless = true;
         if (parsed.GetValue(Execute) is { } statements)
