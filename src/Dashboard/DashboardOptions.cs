@@ -1,9 +1,11 @@
+using System.Net.Security;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
 using Microsoft.Extensions.Logging;
 using Platform.Client.Observability;
 using Platform.Operations.Diagnosis;
 using Platform.Operations.Monitoring;
+using Platform.Serialization.Registry;
 
 namespace Platform.Dashboard;
 
@@ -49,8 +51,15 @@ public sealed record DashboardOptions : MonitorOptions
     /// </summary>
     public Func<Uri?>? SchemaRegistry { get; init; }
 
+    /// <summary>Creates the TLS options for that registry. Null trusts the operating system's CAs.</summary>
+    public Func<Action<string>, SslClientAuthenticationOptions>? SchemaRegistryTls { get; init; }
+
     /// <summary>Fields of messages that nobody sees, such as <c>orders-* value.card.number last 4</c>.</summary>
     public IReadOnlyList<string> Masking { get; init; } = [];
+
+    /// <summary>The options of the registry's clients.</summary>
+    internal SchemaRegistryOptions RegistryOptions() =>
+        new(SchemaRegistry ?? (() => null)) { TimeProvider = TimeProvider, Tls = SchemaRegistryTls };
 
     /// <summary>Whether a second topic next to <see cref="MonitorOptions.ConsoleTopic"/> stores the charts.</summary>
     public bool StoresHistory { get; init; } = true;

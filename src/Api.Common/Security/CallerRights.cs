@@ -26,6 +26,9 @@ internal sealed class CallerRights(ClusterGateway gateway, TimeProvider time)
         return found;
     }
 
+    /// <summary>Makes the next lookup of a topic ask the brokers.</summary>
+    public void Forget(string topic) => _topics.TryRemove(topic, out _);
+
     /// <summary>What the caller may do with the cluster itself.</summary>
     public async ValueTask<IReadOnlyList<AclOperation>> OfClusterAsync(CancellationToken cancellation)
     {

@@ -4,24 +4,27 @@ namespace Platform.Hosting;
 
 internal static partial class HttpConfigs
 {
+    private static ConfigKey[] ClientTlsConfigs(ConfigGroup group, string prefix, string service)
+    {
+        var tls = prefix + "ssl.";
+        return
+        [
+            group.OptionalString(tls + "truststore.location", $"Truststore with the CA of {service}. Defaults to the operating system's CAs."),
+            group.OptionalPassword(tls + "truststore.password", "Password of that truststore."),
+            group.OptionalString(tls + "keystore.location", $"Keystore with the client certificate for {service}."),
+            group.OptionalPassword(tls + "keystore.password", "Password of that keystore. PEM files need none."),
+        ];
+    }
+
     /// <summary>How the dashboard reaches Kafka Connect or a SQL server. The names are those of the CLI's profiles.</summary>
     internal sealed class ServiceConfigs
     {
         public ServiceConfigs(ConfigGroup group, string prefix, string service, string urlDescription)
         {
-            var tls = prefix + "ssl.";
             Url = group.Custom(prefix + "url", ConfigValueTypes.Text<string?>("an http:// or https:// URL", IsWebAddress, _ => "Not a URL"), null,
                 urlDescription);
             UserInfo = group.OptionalPassword(prefix + "basic.auth.user.info", $"The dashboard's credentials for {service}, as user:password.");
-            All =
-            [
-                Url,
-                UserInfo,
-                group.OptionalString(tls + "truststore.location", $"Truststore with the CA of {service}. Defaults to the operating system's CAs."),
-                group.OptionalPassword(tls + "truststore.password", "Password of that truststore."),
-                group.OptionalString(tls + "keystore.location", $"Keystore with the dashboard's client certificate for {service}."),
-                group.OptionalPassword(tls + "keystore.password", "Password of that keystore. PEM files need none."),
-            ];
+            All = [Url, UserInfo, .. ClientTlsConfigs(group, prefix, service)];
         }
 
         public ConfigKey<string?> Url { get; }

@@ -61,6 +61,9 @@ internal static partial class HttpConfigs
         "Schema registry that the dashboard and the SQL server use for schemas and records. The URL may contain a user and password. platform "
         + "dev uses its own registry.");
 
+    public static readonly IReadOnlyList<ConfigKey> RegistryTls =
+        ClientTlsConfigs(Group, ClientProperties.RegistryPrefix, "the schema registry");
+
     public static readonly ConfigKey<IReadOnlyList<string>> Masking = Group.List("masking", "",
         "Message fields that the dashboard masks. Each rule has a topic pattern, a field, and replace, remove or last N, such as "
         + "orders-* value.card.number last 4.");
@@ -202,7 +205,7 @@ internal static partial class HttpConfigs
         [BootstrapServers, CommandConfig, ClusterColor, ReadOnly, SchemaRegistry, Masking, ConsoleTopic, AlertWebhook,
         AlertLagSeconds, AlertStuckSeconds, AlertDiskPercent, AlertDiskFullPercent, AlertErrorsPerSecond, AlertForSeconds, AlertResolveSeconds,
         ConsoleHistory, Callers.RegistryLoginSource, Callers.RegistryUserInfo, .. Connect.All, .. SqlClient.All,
-        .. RestProxyClient.All, AlertWebhookTruststore, AlertWebhookTruststorePassword])
+        .. RestProxyClient.All, .. RegistryTls, AlertWebhookTruststore, AlertWebhookTruststorePassword])
     {
         Passed = ["security.", "ssl.", "sasl."],
     };

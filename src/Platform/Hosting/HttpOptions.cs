@@ -2,6 +2,7 @@ using Platform.Api;
 using Platform.Cluster.Configuration;
 using Platform.Dashboard;
 using Platform.Operations.Monitoring;
+using Platform.Serialization.Registry;
 
 namespace Platform.Hosting;
 
@@ -128,6 +129,7 @@ internal static class HttpOptions
         AllowedHosts = config[HttpConfigs.AllowHost],
         PathPrefix = config.Get(HttpConfigs.PathPrefix) ?? "",
         SchemaRegistry = HttpConfigs.Callers.RegistryAddress(config) is { } registry ? () => registry : null,
+        SchemaRegistryTls = config.ForRegistry()?.Tls,
         Connect = HttpConfigs.Connect.ClientProperties(config) is { } connect ? () => connect : null,
         Sql = HttpConfigs.SqlClient.ClientProperties(config) is { } sql ? () => sql : null,
         RestProxy = HttpConfigs.RestProxyClient.ClientProperties(config) is { } proxy ? () => proxy : null,
@@ -144,6 +146,19 @@ internal static class HttpOptions
         ConfigureLogging = ConsoleLogging.ForWebServers,
         Manual = EmbeddedManual.Read,
     };
+
+    /// <summary>The registry client of the dashboard or a SQL server; null without a URL.</summary>
+    /// <exception cref="ConfigException">The credentials are missing.</exception>
+    /// <exception cref="FormatException">A truststore or keystore cannot be read.</exception>
+    public static SchemaRegistryOptions? ForRegistry(this ProcessConfig config)
+    {
+        if (HttpConfigs.Callers.RegistryAddress(config) is not { } url)
+            return null;
+        var tls = config.Beginning([.. HttpConfigs.RegistryTls.Select(static key => key.Name)]);
+        if (tls.Count == 0)
+            return new(url.AbsoluteUri);
+        return SchemaRegistryOptions.FromProperties([new(HttpConfigs.SchemaRegistry.Name, url.AbsoluteUri), .. tls]);
+    }
 
     private static SignInOptions? ForSignIn(this ProcessConfig config)
     {

@@ -1,3 +1,4 @@
+using System.Net;
 using Platform.Client;
 using Platform.Client.Admin;
 using Platform.Serialization.Registry;
@@ -32,6 +33,11 @@ internal sealed class CatalogWriter(SqlEngine engine, SqlCaller caller)
             deployer?.CheckSettings();
             await CreateTopicsAsync(plan, cancellation);
             await caller.RequireAsync(AclOperation.Write, TopicsToWrite(plan), cancellation);
+            if (plan.SchemasToRegister.FirstOrDefault(static one => one.NeedsTopicFirst) is { } denied)
+            {
+                await WaitForAccessAsync(denied.Subject, cancellation);
+                continue;
+            }
             await RegisterSchemasAsync(plan, cancellation);
             // A replaced query keeps its deployment. A rebuilt one is terminated, and gets another.
             var previous = state.Deployments.GetValueOrDefault(change.Query?.Id ?? "");
@@ -94,6 +100,25 @@ internal sealed class CatalogWriter(SqlEngine engine, SqlCaller caller)
             for (var poll = 0; poll < MaxMetadataPolls
                 && (await caller.Admin.DescribeTopicsAsync([topic.Name], cancellation))[0].Error != ErrorCode.None; poll++)
                 await Task.Delay(MetadataBackoff, engine.Services.Options.Time, cancellation);
+        }
+    }
+
+    // The registry may ask a broker that does not know the new topic yet. The next plan reports a lasting error.
+    private async Task WaitForAccessAsync(string subject, CancellationToken cancellation)
+    {
+        for (var poll = 0; poll < MaxMetadataPolls; poll++)
+        {
+            try
+            {
+                await engine.Services.Registry!.GetSchemaAsync(subject, cancellation: cancellation);
+                return;
+            }
+            catch (RegistryException error)
+            {
+                if (error.Status != (int)HttpStatusCode.Forbidden)
+                    return;
+            }
+            await Task.Delay(MetadataBackoff, engine.Services.Options.Time, cancellation);
         }
     }
 

@@ -3,7 +3,11 @@ using Platform.Sql.Catalog;
 
 namespace Platform.Sql.Planning;
 
-internal sealed record SchemaRegistration(string Subject, SchemaDraft Schema);
+internal sealed record SchemaRegistration(string Subject, SchemaDraft Schema)
+{
+    /// <summary>The registry denies access until the topic exists, so the statement is planned again after that.</summary>
+    public bool NeedsTopicFirst { get; init; }
+}
 
 /// <summary>The steps that run a statement: create the topics, register the schemas, store the change, and then delete the topics.</summary>
 internal sealed record StatementPlan(string Message)

@@ -52,6 +52,13 @@ internal sealed class RegistryAccess(Caller caller, CallerRights rights)
         if ((await rights.OfClusterAsync(cancellation)).Contains(needed))
             return;
         var topic = subject is null ? null : TopicOf(subject);
+        if (topic is not null)
+        {
+            // The caller may have created the topic since the last lookup.
+            rights.Forget(topic);
+            if (await MayAsync(subject!, changes, cancellation))
+                return;
+        }
         throw new ProblemException(40301, topic is null ? $"Not authorized. This requires {needed} on the cluster."
             : "Not authorized. "
                 + $"The subject '{subject}' requires {(changes ? "Write" : "Read or Write")} on the existing topic '{topic}', or {needed} on the cluster.");

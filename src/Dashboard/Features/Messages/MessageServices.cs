@@ -18,8 +18,8 @@ internal static class MessageServices
     {
         // Read at the start: a console that would show what it should hide must not run.
         MaskingRule[] masks = [.. options.Masking.Select(MaskingRule.Parse)];
-        if (options.SchemaRegistry is { } address)
-            services.AddSingleton(_ => new SchemaCache(new SchemaRegistryOptions(address) { TimeProvider = options.TimeProvider }));
+        if (options.SchemaRegistry is not null)
+            services.AddSingleton(_ => new SchemaCache(options.RegistryOptions()));
         services.AddSingleton(provider => new RecordDecoder(provider.GetService<SchemaCache>()));
         services.AddSingleton<IRecordSource>(provider =>
             new KafkaRecordSource(provider.GetRequiredService<KafkaCluster>(), provider.GetRequiredService<AdminClient>()));

@@ -8,6 +8,6 @@ namespace Platform.Dashboard.Features.Schemas;
 internal static class SchemaServices
 {
     public static IServiceCollection AddSchemas(this IServiceCollection services, DashboardOptions options) => services
-        .AddSingleton(new SchemaRegistryOptions(options.SchemaRegistry ?? (() => null)) { TimeProvider = options.TimeProvider, MaxRetries = 0 })
+        .AddSingleton(options.RegistryOptions() with { MaxRetries = 0 })
         .AddSingleton<SchemaRegistryClient>().AddSingleton<SubjectNames>().AddSingleton<SubjectLevels>().AddScoped<SchemaCommands>();
 }

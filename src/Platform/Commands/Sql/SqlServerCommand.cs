@@ -3,7 +3,6 @@ using Platform.Api;
 using Platform.Broker.Hosting;
 using Platform.Cluster.Configuration;
 using Platform.Hosting;
-using Platform.Serialization.Registry;
 using Platform.Sql.Catalog;
 using Platform.Sql.Engine;
 using Platform.Sql.Server;
@@ -36,7 +35,7 @@ internal static class SqlServerCommand
         var engine = new SqlEngineOptions(http.Client with { ClientId = "platform-sql", LoggerFactory = logging }, config[HttpConfigs.Sql.StateDirectory])
         {
             Settings = SettingsOf(config),
-            Registry = HttpConfigs.Callers.RegistryAddress(config) is { } registry ? new SchemaRegistryOptions(registry.AbsoluteUri) : null,
+            Registry = config.ForRegistry(),
             MaxClientQueries = config[HttpConfigs.Sql.MaxPushQueries],
             TotalQueryMemoryBytes = config[HttpConfigs.Sql.TotalQueryMemory],
             LogsRecords = config[HttpConfigs.Sql.LogsRecords],

@@ -1,3 +1,4 @@
+using System.Net;
 using Platform.Protocol.Records;
 using Platform.Serialization.Registry;
 using Platform.Sql.Catalog;
@@ -16,8 +17,13 @@ internal static class SchemaPlanner
         foreach (var part in PartsOf(source))
         {
             var registry = context.RegistryFor(part.Format);
-            if (!source.IsReadOnly && !await ExistsAsync(registry, part.Subject, context.Cancellation))
-                registrations.Add(new(part.Subject, await SchemaOfAsync(part, registry, context.Cancellation)));
+            if (source.IsReadOnly)
+                continue;
+            var exists = await ExistsAsync(registry, part.Subject, source.Topic, context);
+            if (exists == true)
+                continue;
+            var schema = await SchemaOfAsync(part, registry, context.Cancellation);
+            registrations.Add(new(part.Subject, schema) { NeedsTopicFirst = exists is null });
         }
         return registrations;
     }
@@ -31,7 +37,8 @@ internal static class SchemaPlanner
             if (part.Format.SchemaId is not null)
                 await CheckColumnsAsync(part, sink.Topic, registry, context.Cancellation);
             var schema = await SchemaOfAsync(part, registry, context.Cancellation);
-            if (await ExistsAsync(registry, part.Subject, context.Cancellation))
+            var exists = await ExistsAsync(registry, part.Subject, sink.Topic, context);
+            if (exists == true)
             {
                 if (await registry.LookupAsync(part.Subject, schema, cancellation: context.Cancellation) is not null)
                     continue;
@@ -43,7 +50,7 @@ internal static class SchemaPlanner
                         + string.Join(" ", result.Messages ?? []));
                 }
             }
-            registrations.Add(new(part.Subject, schema));
+            registrations.Add(new(part.Subject, schema) { NeedsTopicFirst = exists is null });
         }
         return registrations;
     }
@@ -81,16 +88,24 @@ internal static class SchemaPlanner
         return new(schema.Schema, schema.SchemaType ?? "AVRO", schema.References ?? []);
     }
 
-    private static async Task<bool> ExistsAsync(SchemaRegistryClient registry, string subject, CancellationToken cancellation)
+    /// <summary>Null if it is unknown. The registry applies the ACLs of a topic only once that topic exists.</summary>
+    private static async Task<bool?> ExistsAsync(
+        SchemaRegistryClient registry, string subject, string topic, PlanningContext context)
     {
         try
         {
-            await registry.GetSchemaAsync(subject, cancellation: cancellation);
+            await registry.GetSchemaAsync(subject, cancellation: context.Cancellation);
             return true;
         }
         catch (RegistryException error) when (error.IsNotFound)
         {
             return false;
+        }
+        catch (RegistryException error) when (error.Status == (int)HttpStatusCode.Forbidden)
+        {
+            if (await context.Cluster.DescribeTopicAsync(topic, context.Cancellation) is not null)
+                throw;
+            return null;
         }
     }
 
