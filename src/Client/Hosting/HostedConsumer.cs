@@ -36,6 +36,20 @@ internal sealed class HostedConsumer<TKey, TValue>(
 
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
+        try
+        {
+            await ConsumeAsync(stoppingToken);
+        }
+        catch (Exception) when (!stoppingToken.IsCancellationRequested)
+        {
+            // The host logs the error and stops, but would exit with 0. A supervisor would then not restart it.
+            Environment.ExitCode = 1;
+            throw;
+        }
+    }
+
+    private async Task ConsumeAsync(CancellationToken stoppingToken)
+    {
         await using var deadLetters = deadLetterOptions is null ? null : new DeadLetterWriter(deadLetterOptions, hosted.DeadLetterTopic!, options.GroupId!);
         await using var consumer = new KafkaConsumer(options with { EnableAutoCommit = true }, reusesBuffers: processor.CopiesData);
         if (hosted.Pattern is { } pattern)

@@ -25,7 +25,11 @@ public sealed class HostedConsumerTests : IAsyncLifetime
 
     public Task InitializeAsync() => Task.CompletedTask;
 
-    public Task DisposeAsync() => _cluster.DisposeAsync().AsTask();
+    public async Task DisposeAsync()
+    {
+        Environment.ExitCode = 0;
+        await _cluster.DisposeAsync();
+    }
 
     [Fact]
     public async Task By_default_a_failing_handler_stops_the_host_before_its_record()
@@ -36,6 +40,7 @@ public sealed class HostedConsumerTests : IAsyncLifetime
         Assert.Equal(1, _cluster.Group.Committed[Orders]);
         Assert.Contains(_log.Lines, line => line.StartsWith("Critical: Stopping at offset 1 of orders-0: no 2.", StringComparison.Ordinal));
         Assert.Single(_cluster.Received<LeaveGroupRequest>());
+        Assert.Equal(1, Environment.ExitCode);
     }
 
     [Fact]
