@@ -117,10 +117,17 @@ public sealed partial class KafkaConsumer
     }
 
     /// <summary>Waits for the next record without moving its position. It is returned again until it is skipped.</summary>
-    internal async ValueTask<ConsumeResult> PeekAsync(CancellationToken cancellation)
+    /// <returns>Null if no record is ready, at the latest after the timeout.</returns>
+    internal async ValueTask<ConsumeResult?> PeekAsync(long timeoutMs, CancellationToken cancellation)
     {
         using var use = Enter();
-        return TryPeekWithoutPoll(out var record, cancellation) ? record : await PollAndPeekAsync(cancellation);
+        if (TryPeekWithoutPoll(out var record, cancellation))
+            return record;
+        _listenerContext = CallerContext.Leave();
+        if (!await WaitForRecordAsync(timeoutMs, cancellation) || !_fetcher.TryPeek(out record))
+            return null;
+        OnPolled();
+        return record;
     }
 
     private bool TryPeekWithoutPoll(out ConsumeResult record, CancellationToken cancellation)
@@ -137,10 +144,15 @@ public sealed partial class KafkaConsumer
         do
             await WaitForRecordAsync(int.MaxValue, cancellation);
         while (!_fetcher.TryPeek(out record));
+        OnPolled();
+        return record;
+    }
+
+    private void OnPolled()
+    {
         _fetcher.SendFetches();
         _takenSincePoll = 0;
         _pollAgainAtMs = _options.NowMs + MaxPollGapMs;
-        return record;
     }
 
     private async ValueTask<bool> WaitForRecordAsync(long timeoutMs, CancellationToken cancellation)

@@ -25,6 +25,9 @@ internal sealed class HostedConsumer<TKey, TValue>(
     /// <summary>The record of each partition that is being retried. A rebalance can put other partitions between two attempts.</summary>
     private readonly Dictionary<TopicPartition, Failures> _failures = [];
 
+    /// <summary>The end of each partition's backoff. The other partitions continue meanwhile.</summary>
+    private readonly Dictionary<TopicPartition, long> _retryAtMs = [];
+
     public override async Task StopAsync(CancellationToken cancellationToken)
     {
         await base.StopAsync(cancellationToken);
@@ -60,8 +63,14 @@ internal sealed class HostedConsumer<TKey, TValue>(
         {
             while (true)
             {
-                var record = await NextAsync(consumer, stoppingToken);
-                if (await TryProcessAsync(record, deadLetters, stoppingToken))
+                if (await NextAsync(consumer, stoppingToken) is not { } record)
+                    continue;
+                // Pausing here, instead of at the failure, also covers a rebalance, which resumes partitions.
+                if (_retryAtMs.ContainsKey(record.TopicPartition))
+                {
+                    consumer.Pause([record.TopicPartition]);
+                }
+                else if (await TryProcessAsync(record, deadLetters, stoppingToken))
                 {
                     _failures.Remove(record.TopicPartition);
                     consumer.Skip(record);
@@ -74,13 +83,13 @@ internal sealed class HostedConsumer<TKey, TValue>(
         }
     }
 
-    private async ValueTask<ConsumeResult> NextAsync(KafkaConsumer consumer, CancellationToken stopping)
+    private async ValueTask<ConsumeResult?> NextAsync(KafkaConsumer consumer, CancellationToken stopping)
     {
         for (var failures = 1; ; failures++)
         {
             try
             {
-                return await consumer.PeekAsync(stopping);
+                return await consumer.PeekAsync(ResumeDuePartitions(consumer), stopping);
             }
             // The protocol calls a corrupt batch retriable, but it stays corrupt.
             catch (KafkaException error) when (error.IsRetriable && error.Code != ErrorCode.CorruptMessage)
@@ -91,7 +100,26 @@ internal sealed class HostedConsumer<TKey, TValue>(
         }
     }
 
-    // Returns false to retry. The consumer polls between two attempts, so it stays in its group.
+    // Returns the time until the next retry.
+    private long ResumeDuePartitions(KafkaConsumer consumer)
+    {
+        long waitMs = int.MaxValue;
+        foreach (var (partition, retryAtMs) in _retryAtMs)
+        {
+            var leftMs = retryAtMs - options.NowMs;
+            if (leftMs > 0)
+            {
+                waitMs = Math.Min(waitMs, leftMs);
+                continue;
+            }
+            _retryAtMs.Remove(partition);
+            if (consumer.Assignment.Contains(partition))
+                consumer.Resume([partition]);
+        }
+        return waitMs;
+    }
+
+    // Returns false to retry.
     private async ValueTask<bool> TryProcessAsync(ConsumeResult record, DeadLetterWriter? deadLetters, CancellationToken stopping)
     {
         try
@@ -107,12 +135,14 @@ internal sealed class HostedConsumer<TKey, TValue>(
         catch (Exception error)
         {
             var undecodable = error as RecordDeserializationException;
-            var failures = CountFailure(record, isHandler: undecodable is null);
-            if (undecodable?.IsRetriable ?? failures.OfHandler <= hosted.MaxRetries)
+            var isTransient = undecodable?.IsRetriable ?? (hosted.IsTransient?.Invoke(error) == true);
+            var isLimited = undecodable is null && !isTransient;
+            var failures = CountFailure(record, isLimited);
+            if (isTransient || (isLimited && failures.Limited <= hosted.MaxRetries))
             {
                 var backoffMs = _backoff.AfterFailures(failures.Total);
                 options.Logger?.RetryingRecord(error, failures.Total, record.Offset, record.TopicPartition, backoffMs);
-                await Task.Delay(TimeSpan.FromMilliseconds(backoffMs), options.TimeProvider, stopping);
+                _retryAtMs[record.TopicPartition] = options.NowMs + backoffMs;
                 return false;
             }
             if (!await TrySetAsideAsync(record, failures.Total, error, deadLetters))
@@ -121,11 +151,11 @@ internal sealed class HostedConsumer<TKey, TValue>(
         }
     }
 
-    private Failures CountFailure(in ConsumeResult record, bool isHandler)
+    private Failures CountFailure(in ConsumeResult record, bool isLimited)
     {
         if (!_failures.TryGetValue(record.TopicPartition, out var before) || before.Offset != record.Offset)
             before = default;
-        return _failures[record.TopicPartition] = new Failures(record.Offset, before.Total + 1, before.OfHandler + (isHandler ? 1 : 0));
+        return _failures[record.TopicPartition] = new Failures(record.Offset, before.Total + 1, before.Limited + (isLimited ? 1 : 0));
     }
 
     // Returns false if the policy is to stop.
@@ -148,6 +178,6 @@ internal sealed class HostedConsumer<TKey, TValue>(
         }
     }
 
-    /// <summary>Failed attempts at one record. Only those of the handler count toward <see cref="HostedConsumerOptions.MaxRetries"/>.</summary>
-    private readonly record struct Failures(long Offset, int Total, int OfHandler);
+    /// <summary>Failed attempts at one record. Transient ones do not count toward <see cref="HostedConsumerOptions.MaxRetries"/>.</summary>
+    private readonly record struct Failures(long Offset, int Total, int Limited);
 }

@@ -31,6 +31,9 @@ public sealed record HostedConsumerOptions
     /// <summary>How often the handler is called again after it throws.</summary>
     public int MaxRetries { get; init; } = 3;
 
+    /// <summary>Selects the handler's exceptions that are retried without limit, such as those of an unavailable database.</summary>
+    public Func<Exception, bool>? IsTransient { get; init; }
+
     /// <summary>The backoff before the first retry. It doubles with each retry.</summary>
     public int RetryBackoffMs { get; init; } = 1_000;
 

@@ -96,6 +96,35 @@ public sealed class HostedConsumerTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_transient_error_is_retried_beyond_the_limit()
+    {
+        var outages = 5;
+        var policy = Policy with { OnHandlerFailure = FailureAction.Skip, IsTransient = error => error is TimeoutException };
+
+        await RunAsync(policy, ["1", "2", "9"],
+            (value, cancellation) => outages-- > 0 ? throw new TimeoutException() : FailOn(2)(value, cancellation));
+
+        Assert.Equal([1, 1, 1, 1, 1, 1, 2, 2, 2, 9], _attempts);
+    }
+
+    [Fact]
+    public async Task Other_partitions_continue_during_a_backoff()
+    {
+        _cluster.WithTopic("returns");
+        var policy = Policy with { Topics = ["orders", "returns"], RetryBackoffMs = 120_000, RetryBackoffMaxMs = 120_000 };
+
+        await RunAsync(policy, ["1", "2", "3"], (value, cancellation) =>
+        {
+            if (value == 2)
+                _cluster["returns"].Append(["9"]);
+            return FailOn(2)(value, cancellation);
+        });
+
+        Assert.Equal([1, 2, 9], _attempts);
+        Assert.Equal(1, _cluster.Group.Committed[Orders]);
+    }
+
+    [Fact]
     public async Task A_shutdown_waits_for_the_handler_and_commits_its_record()
     {
         await RunAsync(Policy, ["9", "2"], async (_, cancellation) => await Task.Delay(50, cancellation));
