@@ -28,8 +28,11 @@ public sealed class RebalanceRouteTests(ThreeSecuredBrokers cluster) : IClassFix
         }
 
         await WhenIdleAsync();
-        var topic = await cluster.Admin.DescribeTopicAsync("crowded");
-        Assert.Equal([1, 2, 3], topic.Partitions.SelectMany(partition => partition.Replicas).Distinct().Order());
+        var topics = await cluster.Admin.ListTopicsAsync(includeInternal: true);
+        var hosted = topics.SelectMany(topic => topic.Partitions).SelectMany(partition => partition.Replicas)
+            .CountBy(broker => broker).ToDictionary();
+        Assert.Equal([1, 2, 3], hosted.Keys.Order());
+        Assert.InRange(hosted.Values.Max() - hosted.Values.Min(), 0, 1);
     }
 
     [Fact]
