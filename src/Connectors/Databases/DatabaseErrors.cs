@@ -31,6 +31,10 @@ internal static class DatabaseErrors
         _ => error is IOException or SocketException or TimeoutException,
     };
 
+    /// <summary>Whether a COMMIT with this error may have succeeded.</summary>
+    public static bool MayHaveCommitted(Exception error) =>
+        IsTransient(error) && error is not MySqlException { ErrorCode: MySqlErrorCode.LockDeadlock };
+
     /// <summary>Whether the database rejected the values of a row, and may accept other rows.</summary>
     public static bool IsCausedByRow(Exception error) => error switch
     {

@@ -28,10 +28,12 @@ internal sealed class JdbcSinkTask(SinkTaskContext context) : SinkTask
     /// connection while it runs. Null after a failure.</summary>
     private Task<bool>? _writing;
 
-    /// <summary>The transaction for <see cref="_earlier"/>, if it must not simply be repeated.</summary>
-    private UnconfirmedCommit? _unconfirmed;
+    /// <summary>The id and the rows of the last transaction that got no response to its COMMIT.</summary>
+    private (string Id, List<RowRun> Runs)? _lostCommit;
 
     internal override string OffsetMetadata => _history.Metadata;
+
+    private UnconfirmedCommits Unconfirmed => field ??= new(context, _history);
 
     public override async ValueTask StartAsync(CancellationToken cancellation)
     {
@@ -48,8 +50,10 @@ internal sealed class JdbcSinkTask(SinkTaskContext context) : SinkTask
     public override async ValueTask OpenAsync(
         IReadOnlyCollection<TopicPartition> partitions, CancellationToken cancellation)
     {
-        foreach (var committed in (await context.CommittedAsync(partitions, cancellation)).Values)
-            _history.Load(committed.Metadata);
+        // A running transaction can add to the unconfirmed commits.
+        await Background.WhenEnded(WhenConnectionIdle().WaitAsync(cancellation));
+        foreach (var (partition, committed) in await context.CommittedAsync(partitions, cancellation))
+            _history.Load(Unconfirmed.Load(partition, committed));
     }
 
     public override async ValueTask PutAsync(IReadOnlyList<SinkRecord> records, CancellationToken cancellation)
@@ -79,20 +83,19 @@ internal sealed class JdbcSinkTask(SinkTaskContext context) : SinkTask
         try
         {
             await PutAsync([], cancellation);
-            return offsets;
         }
         catch (RetriableException)
         {
             // The next put repeats the batch. An outage must not block a rebalance.
-            return BeforeEarlier(offsets);
         }
+        return await Unconfirmed.SaveAsync(BeforeEarlier(offsets), cancellation);
     }
 
     internal override async ValueTask<IReadOnlyDictionary<TopicPartition, long>> PreCommitAfterFailureAsync(
         IReadOnlyDictionary<TopicPartition, long> offsets, CancellationToken cancellation)
     {
         await DisconnectAsync();
-        return BeforeEarlier(offsets);
+        return await Unconfirmed.SaveAsync(BeforeEarlier(offsets), cancellation);
     }
 
     public override async ValueTask CloseAsync(
@@ -100,8 +103,9 @@ internal sealed class JdbcSinkTask(SinkTaskContext context) : SinkTask
     {
         // The rows of a lost partition must not follow those of its next owner.
         await Background.WhenEnded(WhenConnectionIdle().WaitAsync(cancellation));
-        if (_earlier.Any(record => partitions.Contains(record.Origin)))
-            _unconfirmed = null;
+        Unconfirmed.Remove(partitions);
+        // The next owner may write some of these rows, so they no longer show the outcome.
+        _lostCommit = null;
         _earlier = [.. _earlier.Where(record => !partitions.Contains(record.Origin))];
     }
 
@@ -126,7 +130,12 @@ internal sealed class JdbcSinkTask(SinkTaskContext context) : SinkTask
         // A confirmed commit can be the last statement of a session. The driver then throws no database error.
         if (_connection is { State: ConnectionState.Closed or ConnectionState.Broken })
             throw new RetriableException($"{_settings.Dialect.Description} closed the connection.");
-        return _connection ??= await OpenConnectionAsync(cancellation);
+        if (_connection is not null)
+            return _connection;
+        _connection = await OpenConnectionAsync(cancellation);
+        if (_settings.CommitCheck is { } check)
+            await check.PrepareAsync(_connection, cancellation);
+        return _connection;
     }
 
     private Task<DbConnection> OpenConnectionAsync(CancellationToken cancellation) =>
@@ -170,6 +179,10 @@ internal sealed class JdbcSinkTask(SinkTaskContext context) : SinkTask
         var runs = _writing is null ? null : await TryMapAsync(records, cancellation);
         if (!await FinishEarlierAsync(cancellation))
             runs = null;
+        var unwritten = await WithoutCommittedAsync(records, cancellation);
+        if (unwritten.Count < records.Count)
+            runs = null;
+        records = unwritten;
         if (records.Count == 0)
             return;
         runs ??= await TryMapAsync(records, cancellation);
@@ -178,22 +191,36 @@ internal sealed class JdbcSinkTask(SinkTaskContext context) : SinkTask
         {
             var stop = _disposing.Token;
             _earlier = records;
-            _writing = Task.Run(() => TryWriteTogetherAsync(runs, stop), stop);
+            _writing = Task.Run(() => TryWriteTogetherAsync(records, runs, stop), stop);
             return;
         }
         try
         {
-            if (runs is null || !await TryWriteTogetherAsync(runs, cancellation))
+            if (runs is null || !await TryWriteTogetherAsync(records, runs, cancellation))
                 await WriteOneByOneAsync(records, cancellation);
             _history.CommitPending();
         }
-        catch (Exception) when (_unconfirmed is not null)
+        catch (Exception) when (Unconfirmed.Covers(records[0]))
         {
-            // After a failed put, the worker would pass the records again.
+            // The worker asks for a commit only after a put has returned, and a stop must save the note.
             _earlier = records;
             await DisconnectAsync();
         }
     }
+
+    private ValueTask<IReadOnlyList<SinkRecord>> WithoutCommittedAsync(
+        IReadOnlyList<SinkRecord> records, CancellationToken cancellation) =>
+        Unconfirmed.WithoutCommittedAsync(records, async (transaction, part) =>
+        {
+            var connection = await ConnectAsync(cancellation);
+            // Mapping the records again would include those that the database had rejected.
+            var runs = _lostCommit is { } own && own.Id == transaction
+                ? own.Runs
+                : await TryMapAsync(part, cancellation);
+            return _settings.CommitCheck is { } check
+                ? await check.WasCommittedAsync(connection, transaction, runs, cancellation)
+                : false;
+        }, cancellation);
 
     /// <summary>Returns false if the earlier batch had to be written again, which outdates mapped rows.</summary>
     private async Task<bool> FinishEarlierAsync(CancellationToken cancellation)
@@ -206,10 +233,9 @@ internal sealed class JdbcSinkTask(SinkTaskContext context) : SinkTask
         {
             _history.DiscardPending();
             var runs = mayFitTogether ? await TryMapAsync(_earlier, cancellation) : null;
-            var isComplete = _unconfirmed is not null
-                && await _unconfirmed.TryCompleteAsync(await ConnectAsync(cancellation), _earlier, cancellation);
-            _unconfirmed = null;
-            if (!isComplete && (runs is null || !await TryWriteTogetherAsync(runs, cancellation)))
+            // The batch was one transaction, so the database has all of it or nothing.
+            var isMissing = (await WithoutCommittedAsync(_earlier, cancellation)).Count > 0;
+            if (isMissing && (runs is null || !await TryWriteTogetherAsync(_earlier, runs, cancellation)))
                 await WriteOneByOneAsync(_earlier, cancellation);
             _history.CommitPending();
         }
@@ -241,7 +267,8 @@ internal sealed class JdbcSinkTask(SinkTaskContext context) : SinkTask
         return runs;
     }
 
-    private async Task<bool> TryWriteTogetherAsync(List<RowRun> runs, CancellationToken cancellation)
+    private async Task<bool> TryWriteTogetherAsync(
+        IReadOnlyList<SinkRecord> records, List<RowRun> runs, CancellationToken cancellation)
     {
         if (runs.Count == 0)
             return true;
@@ -251,7 +278,7 @@ internal sealed class JdbcSinkTask(SinkTaskContext context) : SinkTask
         {
             await _settings.Dialect.WriteAsync(connection, runs, cancellation);
             // A deferred constraint fails only here.
-            await CommitAsync(connection, runs, cancellation);
+            await CommitAsync(connection, records, runs, cancellation);
             return true;
         }
         catch (DbException error) when (!DatabaseErrors.IsTransient(error))
@@ -261,15 +288,21 @@ internal sealed class JdbcSinkTask(SinkTaskContext context) : SinkTask
         }
     }
 
-    private async Task CommitAsync(DbConnection connection, List<RowRun> runs, CancellationToken cancellation)
+    private async Task CommitAsync(
+        DbConnection connection, IReadOnlyList<SinkRecord> records, List<RowRun> runs, CancellationToken cancellation)
     {
+        // Repeating any other statement is harmless.
+        var transaction = _settings.CommitCheck is { } check && runs.Exists(run => run.Shape.Kind == WriteKind.Insert)
+            ? await check.IdentifyAsync(connection, cancellation)
+            : null;
         try
         {
             await _settings.Dialect.CommitAsync(connection, cancellation);
         }
-        catch (Exception error)
+        catch (Exception error) when (transaction is not null && DatabaseErrors.MayHaveCommitted(error))
         {
-            _unconfirmed = UnconfirmedCommit.After(error, _settings.Dialect, runs);
+            _lostCommit = (transaction, runs);
+            Unconfirmed.Add(transaction, records);
             throw;
         }
     }
@@ -337,6 +370,6 @@ internal sealed class JdbcSinkTask(SinkTaskContext context) : SinkTask
             if ((mappingError ?? rejections.GetValueOrDefault(row!)) is { } error)
                 await context.ReportErrorAsync(record, error, cancellation);
         }
-        await CommitAsync(connection, rows.FindAll(row => !rejections.ContainsKey(row)), cancellation);
+        await CommitAsync(connection, records, rows.FindAll(row => !rejections.ContainsKey(row)), cancellation);
     }
 }

@@ -20,6 +20,7 @@ internal sealed partial class SinkSettings
         Zone = new DatabaseZone(config.Get(JdbcKeys.TimeZone));
         IsDebezium = config.Values.GetValueOrDefault("connector.class")?.Trim() == DebeziumClass;
         InsertMode = config.Get(SinkKeys.InsertMode);
+        CommitCheck = InsertMode == WriteKind.Insert ? CommitCheck.For(Dialect) : null;
         KeyMode = config.Get(SinkKeys.PrimaryKeyMode);
         KeyFields = config.Get(SinkKeys.PrimaryKeyFields);
         Creates = config.Get(SinkKeys.AutoCreate) || config.Get(SinkKeys.SchemaEvolution) == "basic";
@@ -54,6 +55,9 @@ internal sealed partial class SinkSettings
     public bool IsDebezium { get; }
 
     public WriteKind InsertMode { get; }
+
+    /// <summary>Null if a transaction can simply be repeated, or if its commit cannot lose its response.</summary>
+    public CommitCheck? CommitCheck { get; }
 
     public KeyMode KeyMode { get; }
 

@@ -1,5 +1,6 @@
 using Platform.Connectors.Tests.Databases;
 using Platform.Testing.S3;
+using Platform.Testing.Servers;
 
 namespace Platform.Connectors.Tests.Jdbc;
 
@@ -74,29 +75,6 @@ public sealed partial class JdbcSinkTests
     }
 
     [Theory]
-    [InlineData("primary key", true, 3)]
-    [InlineData("primary key", true, 500)]
-    [InlineData("primary key", false, 3)]
-    [InlineData("", false, 3)]
-    [InlineData("", false, 500)]
-    public async Task Inserts_whose_commit_MySQL_did_not_confirm_are_written_once(string key, bool commits, int count)
-    {
-        var database = await servers.MariaDbAsync($"create table items (id int {key}, name text)");
-        await using var wire = new TroubledWire(database.Server.Port);
-        await using var sink = await StartAsync(database.JdbcConfig(("errors.tolerance", "all"),
-            ("connection.url", $"jdbc:mysql://127.0.0.1:{wire.Endpoint.Port}/{database.Name}?useSSL=false")));
-        wire.BreakOnceAt("COMMIT", reachesServer: commits);
-
-        await sink.PutAsync("items", Rows(0, count));
-        await Eventually.SucceedAsync(() => sink.PutAsync("items", Row(count, "b")), e => e is RetriableException);
-        await sink.CommitAsync();
-
-        Assert.Equal([$"{count + 1}|{count + 1}"], await database.RunAsync(Totals));
-        Assert.Equal(count + 1, sink.Offsets[Items].Offset);
-        Assert.Empty(sink.Errors);
-    }
-
-    [Theory]
     [InlineData("", "2")]
     [InlineData("create trigger t after insert or update on items for each row execute function nothing()", "6")]
     public async Task Only_the_last_row_of_a_key_is_written_unless_a_trigger_sees_the_others(string ddl, string writes)
@@ -113,8 +91,13 @@ public sealed partial class JdbcSinkTests
         Assert.Equal([writes], await database.RunAsync("select last_value from items_n_seq"));
     }
 
-    private static Config ConfigThrough(TroubledWire wire, TestDatabase database) =>
-        database.JdbcConfig(("connection.url", $"jdbc:postgresql://127.0.0.1:{wire.Endpoint.Port}/{database.Name}"));
+    private static Config ConfigThrough(TroubledWire wire, TestDatabase database)
+    {
+        var address = $"127.0.0.1:{wire.Endpoint.Port}/{database.Name}";
+        var isPostgres = database.Server is PostgresServer;
+        return database.JdbcConfig(
+            ("connection.url", isPostgres ? $"jdbc:postgresql://{address}" : $"jdbc:mysql://{address}?useSSL=false"));
+    }
 
     private static (SchemaAndValue, SchemaAndValue)[] Rows(int first, int count) =>
         [.. Enumerable.Range(first, count).Select(id => Row(id, "a"))];

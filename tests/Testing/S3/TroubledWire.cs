@@ -36,16 +36,16 @@ public sealed class TroubledWire : IAsyncDisposable
     /// <summary>Lets everything pass.</summary>
     public static Task<bool> Pass(long bytes, CancellationToken cancellation) => Task.FromResult(true);
 
-    /// <summary>Loses the next request that contains a text, or else its response.</summary>
-    public void BreakOnceAt(string text, bool reachesServer) => OnUp = bytes =>
+    /// <summary>Loses the next request that contains a text, or else its response. It can then stay broken.</summary>
+    public void BreakOnceAt(string text, bool reachesServer, bool thenFails = false) => OnUp = bytes =>
     {
         if (bytes.Span.IndexOf(Encoding.UTF8.GetBytes(text)) < 0)
             return;
         OnUp = static _ => { };
         if (reachesServer)
-            Down = BreakAsync;
+            Down = (_, _) => BreakAsync(thenFails);
         else
-            Up = BreakAsync;
+            Up = (_, _) => BreakAsync(thenFails);
     };
 
     /// <inheritdoc/>
@@ -57,9 +57,9 @@ public sealed class TroubledWire : IAsyncDisposable
         _stop.Dispose();
     }
 
-    private Task<bool> BreakAsync(long bytes, CancellationToken cancellation)
+    private Task<bool> BreakAsync(bool staysBroken)
     {
-        Up = Down = Pass;
+        Up = Down = (_, _) => Task.FromResult(!staysBroken);
         return Task.FromResult(false);
     }
 

@@ -1,0 +1,106 @@
+using Platform.Client.Admin;
+
+namespace Platform.Connectors.Jdbc;
+
+/// <summary>The records of transactions with inserts whose COMMIT got no response. Repeating them could duplicate rows.
+/// </summary>
+/// <remarks>If the task stops before it knows the outcome, the metadata of its offsets tells its successor.</remarks>
+internal sealed class UnconfirmedCommits(SinkTaskContext context, FieldHistory history)
+{
+    private const string Tag = " jdbc-unconfirmed:";
+
+    private readonly Dictionary<TopicPartition, Range> _ranges = [];
+
+    /// <summary>Decides whether the transaction with an id and some records was committed. Null means unknown.</summary>
+    public delegate Task<bool?> Check(string transaction, IReadOnlyList<SinkRecord> records);
+
+    /// <summary>Takes the note from a committed offset, and returns the rest of its metadata.</summary>
+    public string? Load(TopicPartition partition, OffsetAndMetadata committed)
+    {
+        if (committed.Metadata?.Split(Tag) is not [var rest, var note])
+            return committed.Metadata;
+        if (note.Split(':') is [var transaction, var end] && long.TryParse(end, out var endOffset))
+            _ranges[partition] = new Range(transaction, committed.Offset, endOffset);
+        return rest;
+    }
+
+    public void Add(string transaction, IReadOnlyList<SinkRecord> records)
+    {
+        foreach (var partition in records.GroupBy(record => record.Origin))
+            _ranges[partition.Key] = new Range(transaction, partition.First().Offset, partition.Last().Offset + 1);
+    }
+
+    public bool Covers(SinkRecord record) => RangeOf(record) is not null;
+
+    public void Remove(IEnumerable<TopicPartition> partitions)
+    {
+        foreach (var partition in partitions)
+            _ranges.Remove(partition);
+    }
+
+    /// <summary>Commits the notes, and returns the offsets that the worker may commit without erasing one.</summary>
+    public async ValueTask<IReadOnlyDictionary<TopicPartition, long>> SaveAsync(
+        IReadOnlyDictionary<TopicPartition, long> offsets, CancellationToken cancellation)
+    {
+        Remove([.. _ranges.Keys.Where(partition => offsets.GetValueOrDefault(partition) >= _ranges[partition].End)]);
+        if (_ranges.Count == 0)
+            return offsets;
+        await TryCommitStartsAsync(_ranges, range => $"{Tag}{range.Transaction}:{range.End}", cancellation);
+        return offsets.Where(offset => !_ranges.ContainsKey(offset.Key)).ToDictionary();
+    }
+
+    /// <summary>Returns the records that the database does not have yet.</summary>
+    /// <exception cref="ConnectException">The database does not show the outcome of a transaction.</exception>
+    public async ValueTask<IReadOnlyList<SinkRecord>> WithoutCommittedAsync(
+        IReadOnlyList<SinkRecord> records, Check check, CancellationToken cancellation)
+    {
+        if (_ranges.Count == 0)
+            return records;
+        var unknown = records.Where(record => RangeOf(record) is { IsCommitted: false })
+            .GroupBy(record => _ranges[record.Origin].Transaction).ToList();
+        foreach (var transaction in unknown)
+        {
+            var wasCommitted = await check(transaction.Key, [.. transaction]);
+            var ranges = _ranges.Where(range => range.Value.Transaction == transaction.Key).ToDictionary();
+            if (wasCommitted == true)
+            {
+                foreach (var range in ranges.Values)
+                    range.IsCommitted = true;
+                continue;
+            }
+            // A note that outlived this decision would mistake the next attempt's rows for those of the first.
+            if (!await TryCommitStartsAsync(ranges, _ => "", cancellation))
+                throw new RetriableException("The offsets could not be committed before repeating a transaction.");
+            Remove(ranges.Keys);
+            if (wasCommitted is null)
+                throw Undecided(ranges);
+        }
+        return [.. records.Where(record => RangeOf(record) is null)];
+    }
+
+    private static ConnectException Undecided(Dictionary<TopicPartition, Range> ranges)
+    {
+        var records = string.Join(", ", ranges.Select(one => $"{one.Key} from offset {one.Value.Start}"));
+        var ends = string.Join(", ", ranges.Select(one => $"{one.Key} to {one.Value.End}"));
+        return new($"The database did not confirm the commit of the records of {records}, and the table has no "
+            + "unique key that tells them from earlier rows. If it has the records, stop the connector and set the "
+            + $"offsets of {ends}. Otherwise, restart the task. A unique key on the written columns prevents this.");
+    }
+
+    private Range? RangeOf(SinkRecord record) =>
+        _ranges.TryGetValue(record.Origin, out var range) && record.Offset < range.End ? range : null;
+
+    private ValueTask<bool> TryCommitStartsAsync(
+        Dictionary<TopicPartition, Range> ranges, Func<Range, string> noteOf, CancellationToken cancellation)
+    {
+        var starts = ranges.ToDictionary(one => one.Key,
+            one => new OffsetAndMetadata(one.Value.Start, Metadata: history.Metadata + noteOf(one.Value)));
+        return context.TryCommitAsync(starts, cancellation);
+    }
+
+    /// <summary>The offsets that a transaction has written from one partition. The end is exclusive.</summary>
+    private sealed record Range(string Transaction, long Start, long End)
+    {
+        public bool IsCommitted { get; set; }
+    }
+}

@@ -1,0 +1,90 @@
+using Platform.Testing.S3;
+
+namespace Platform.Connectors.Tests.Jdbc;
+
+// Inserts whose COMMIT gets no response.
+public sealed partial class JdbcSinkTests
+{
+    public static TheoryData<string, string, bool, int> UnconfirmedCommits => new()
+    {
+        { "mariadb", "primary key", true, 3 },
+        { "mariadb", "primary key", true, 500 },
+        { "mariadb", "primary key", false, 3 },
+        { "mariadb", "", false, 3 },
+        { "mariadb", "", false, 500 },
+        { "postgres", "", true, 3 },
+        { "postgres", "", true, 500 },
+        { "postgres", "", false, 3 },
+        { "postgres", "primary key", true, 3 },
+    };
+
+    [Theory, MemberData(nameof(UnconfirmedCommits))]
+    public async Task Inserts_whose_commit_got_no_response_are_written_once(
+        string kind, string key, bool commits, int count)
+    {
+        var database = await servers.CreateAsync(kind, $"create table items (id int {key}, name text)");
+        await using var wire = new TroubledWire(database.Server.Port);
+        await using var sink = await StartAsync(ConfigThrough(wire, database).With([new("errors.tolerance", "all")]));
+        wire.BreakOnceAt("COMMIT", reachesServer: commits);
+
+        await sink.PutAsync("items", Rows(0, count));
+        await PutWithRetriesAsync(sink, Row(count, "b"));
+        await sink.CommitAsync();
+
+        Assert.Equal([$"{count + 1}|{count + 1}"], await database.RunAsync(Totals));
+        Assert.Equal(count + 1, sink.Offsets[Items].Offset);
+        Assert.Empty(sink.Errors);
+    }
+
+    [Theory, MemberData(nameof(UnconfirmedCommits))]
+    public async Task A_task_that_stops_during_the_outage_leaves_the_check_to_its_successor(
+        string kind, string key, bool commits, int count)
+    {
+        var database = await servers.CreateAsync(kind, $"create table items (id int {key}, name text)");
+        await using var wire = new TroubledWire(database.Server.Port);
+        await using var sink = await StartAsync(ConfigThrough(wire, database).With([new("errors.tolerance", "all")]));
+        await LoseCommitAndRestartAsync(sink, wire, commits, count);
+
+        // The successor gets the records in other batches, and stops once in between.
+        await PutWithRetriesAsync(sink, Rows(0, 1));
+        await sink.CommitAsync();
+        await sink.StartAsync();
+        var next = (int)sink.Offsets[Items].Offset;
+        await PutWithRetriesAsync(sink, Rows(next, count + 1 - next));
+        await sink.CommitAsync();
+
+        Assert.Equal([$"{count + 1}|{count + 1}"], await database.RunAsync(Totals));
+        Assert.Equal(count + 1, sink.Offsets[Items].Offset);
+        Assert.DoesNotContain("unconfirmed", sink.Offsets[Items].Metadata);
+        Assert.Empty(sink.Errors);
+    }
+
+    [Fact]
+    public async Task The_advised_restart_writes_inherited_records_that_equal_an_older_row()
+    {
+        var database = await servers.MariaDbAsync(
+            "create table items (id int, name text); insert into items values (2, 'a')");
+        await using var wire = new TroubledWire(database.Server.Port);
+        await using var sink = await StartAsync(ConfigThrough(wire, database));
+        await LoseCommitAndRestartAsync(sink, wire, commits: false, count: 3);
+
+        var error = await Assert.ThrowsAsync<ConnectException>(() => sink.PutAsync("items", Rows(0, 3)));
+        Assert.Contains("set the offsets of items-0 to 3. Otherwise, restart the task", error.Message);
+        await sink.StartAsync();
+        await sink.PutAsync("items", Rows(0, 3));
+
+        Assert.Equal(["4|3"], await database.RunAsync(Totals));
+    }
+
+    private static async Task LoseCommitAndRestartAsync(SinkTaskDriver sink, TroubledWire wire, bool commits, int count)
+    {
+        wire.BreakOnceAt("COMMIT", reachesServer: commits, thenFails: true);
+        await sink.PutAsync("items", Rows(0, count));
+        await sink.RevokeAsync(Items);
+        wire.Up = wire.Down = TroubledWire.Pass;
+        await sink.StartAsync();
+    }
+
+    private static Task PutWithRetriesAsync(SinkTaskDriver sink, params (SchemaAndValue, SchemaAndValue)[] rows) =>
+        Eventually.SucceedAsync(() => sink.PutAsync("items", rows), error => error is RetriableException);
+}
