@@ -168,8 +168,10 @@ public sealed partial class SinkRemedyTests(KafkaFixture kafka) : IClassFixture<
         await Eventually.EqualAsync(["1", "2", "3", "4"], RowsAsync);
     }
 
-    [Fact]
-    public async Task The_final_URL_of_a_redirect_gets_only_the_records_that_were_not_sent()
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task The_final_URL_of_a_redirect_gets_only_the_records_that_were_not_sent(bool isOnePut)
     {
         using var server = new RecordingServer();
         server.Respond = request => (request is { Path: "/old", Body: "b" } ? 308 : 200, "");
@@ -179,9 +181,12 @@ public sealed partial class SinkRemedyTests(KafkaFixture kafka) : IClassFixture<
             $"connector.class=io.confluent.connect.http.HttpSinkConnector topics={name} "
             + $"http.api.url={server.Url}{path} value.converter=StringConverter"));
         await kafka.ProduceAsync(name, "a");
+        if (isOnePut)
+            await kafka.ProduceAsync(name, "b");
         await PutAsync("/old");
         await Eventually.TrueAsync(() => server.Accepted.Count == 1);
-        await kafka.ProduceAsync(name, "b");
+        if (!isOnePut)
+            await kafka.ProduceAsync(name, "b");
         Assert.Contains("Use the final URL", (string?)(await worker.TasksAsync(name, "FAILED"))[0]!["trace"]);
 
         await PutAsync("/new");

@@ -40,6 +40,14 @@ public abstract class SinkTaskContext(PluginContext plugin)
     /// <summary>The id that tells a topic from an earlier one of the same name.</summary>
     internal virtual Uuid TopicIdOf(string topic) => Uuid.Zero;
 
+    /// <summary>Cancelled when the task should stop. A long put can then throw between two requests.</summary>
+    internal virtual CancellationToken Stopping => CancellationToken.None;
+
+    /// <summary>Lets the worker commit a record and those before it in its partition, even if the put fails.</summary>
+    internal virtual void MarkProcessed(SinkRecord record)
+    {
+    }
+
     /// <summary>Counts a bad record that the task skips because one of its own configs says so.</summary>
     internal virtual void CountSkipped(SinkRecord record)
     {

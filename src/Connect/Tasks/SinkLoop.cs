@@ -39,6 +39,8 @@ internal sealed class SinkLoop(ConnectorSetup setup, IRunControl control, Retrie
     internal override IEnumerable<IReadOnlyDictionary<string, string>> ConnectorConfigs =>
         control.Services.Configs.Current.Connectors.Values.Select(connector => connector.Properties);
 
+    internal override CancellationToken Stopping => control.Stopping;
+
     private long NowMs => setup.Worker.Time.SteadyMs();
 
     public async Task RunAsync()
@@ -93,6 +95,8 @@ internal sealed class SinkLoop(ConnectorSetup setup, IRunControl control, Retrie
         control.Counters.Skipped++;
         control.Counters.Rejected++;
     }
+
+    internal override void MarkProcessed(SinkRecord record) => _offsets.MoveTo(record.Origin, record.Offset + 1);
 
     internal override Uuid TopicIdOf(string topic) => _consumer.TopicIdOf(topic);
 
@@ -238,6 +242,11 @@ internal sealed class SinkLoop(ConnectorSetup setup, IRunControl control, Retrie
             catch (RetriableException error)
             {
                 await BackOffAsync(retrier.OnFailure(error));
+            }
+            catch (OperationCanceledException error) when (error.CancellationToken == Stopping)
+            {
+                // The task has left its put early, and the loop commits the records that it has marked.
+                return;
             }
         }
     }

@@ -108,12 +108,17 @@ internal sealed class HttpSinkTask(SinkTaskContext context, HttpPlan plan) : Sin
 
     private async Task SendAsync(List<Message> batch, CancellationToken cancellation)
     {
+        // With a slow server, the rest of the put would outlast task.shutdown.graceful.timeout.ms.
+        context.Stopping.ThrowIfCancellationRequested();
         var first = batch[0];
         var result = await _endpoint.SendAsync(first.Url, first.IsDelete ? null : Join(batch), cancellation);
         if (result.IsSuccess || (first.IsDelete && result.Status is 404 or 410))
         {
             foreach (var message in batch)
+            {
                 await FinishAsync(message.Record, result, isAccepted: true, cancellation);
+                context.MarkProcessed(message.Record);
+            }
             return;
         }
         ThrowUnlessAboutRecords(result);
@@ -131,6 +136,7 @@ internal sealed class HttpSinkTask(SinkTaskContext context, HttpPlan plan) : Sin
             context.CountSkipped(first.Record);
         if (plan.OnRejection == OnRejection.Log)
             context.Plugin.Logger.LogWarning("Skipped offset {Offset} of {Partition}: {Result}", first.Record.Offset, first.Record.Origin, result);
+        context.MarkProcessed(first.Record);
     }
 
     // An outage or a wrong config must not make every record look bad, because a tolerant connector would skip them all.

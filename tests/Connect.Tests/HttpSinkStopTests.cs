@@ -1,0 +1,49 @@
+namespace Platform.Connect.Tests;
+
+/// <summary>An HTTP sink stops cleanly in the middle of one put, and then continues.</summary>
+public sealed class HttpSinkStopTests(KafkaFixture kafka) : IClassFixture<KafkaFixture>, IDisposable
+{
+    private readonly RecordingServer _server = new();
+    private readonly string _name = kafka.NewName("hook");
+
+    public void Dispose() => _server.Dispose();
+
+    [Fact]
+    public async Task The_records_before_an_outage_are_not_sent_again()
+    {
+        _server.Respond = request => (request.Body == "2" ? 503 : 200, "");
+
+        await StopAndContinueAsync(records: 4);
+    }
+
+    [Fact]
+    public async Task A_put_that_would_outlast_the_graceful_timeout_repeats_nothing()
+    {
+        _server.Respond = _ =>
+        {
+            Thread.Sleep(50);
+            return (200, "");
+        };
+
+        await StopAndContinueAsync(records: 300);
+    }
+
+    private async Task StopAndContinueAsync(int records)
+    {
+        string[] values = [.. Enumerable.Range(0, records).Select(number => $"{number}")];
+        await kafka.ProduceAsync(_name, values);
+        var cluster = kafka.NewCluster(("offset.flush.interval.ms", "600000"));
+        await using (var first = await TestWorker.StartAsync(cluster))
+        {
+            await first.PutAsync(_name, new Config(("connector.class", "io.confluent.connect.http.HttpSinkConnector"),
+                ("topics", _name), ("http.api.url", _server.Url), ("value.converter", "StringConverter")));
+            await Eventually.TrueAsync(() => _server.Accepted.Count >= 2);
+        }
+
+        _server.Respond = _ => (200, "");
+        await using var second = await TestWorker.StartAsync(cluster);
+
+        await Eventually.TrueAsync(() => _server.Accepted[^1].Body == values[^1]);
+        Assert.Equal(values, _server.Accepted.Select(request => request.Body));
+    }
+}
