@@ -49,11 +49,24 @@ internal sealed record TaskStart(Dictionary<TopicPartition, LogRange> Logs)
             if (found is not null)
                 resolver.Compare(partition, found);
         }
-        return resolver.Resolve();
+        var start = resolver.Resolve();
+        foreach (var input in inputs.Keys.Where(input => !start.Records.ContainsKey(input)))
+            await start.AddPrecedingRecordAsync(app.Records, input, cancellation);
+        return start;
     }
 
     public RecordFingerprint? RecordOf(TopicPartition partition) =>
         Records.TryGetValue(partition, out var record) ? record : null;
+
+    // A task that starts at the latest offset, or after a reset, has read no record that could expose a truncation.
+    private async Task AddPrecedingRecordAsync(
+        RecordLookup lookup, TopicPartition input, CancellationToken cancellation)
+    {
+        var preceding = new RecordFingerprint(Inputs[input] - 1, Hash: 0);
+        var found = await lookup.FindAsync(input, Logs[input], preceding, IsolationLevel.ReadUncommitted, cancellation);
+        if (found?.Fingerprint is { } record)
+            Records[input] = record;
+    }
 
     // Merged topics may have different partition counts, and a stateless application gets new tasks when a topic grows.
     private static async Task<Dictionary<TopicPartition, TopicUse>> InputsOfAsync(AppRuntime app, StreamTask task, CancellationToken cancellation)

@@ -226,6 +226,26 @@ public sealed class TruncationTests(RestartableBroker broker) : IClassFixture<Re
         Assert.Contains("was truncated or replaced", await Start().FailureAsync());
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_count_that_has_read_nothing_yet_stops_only_if_its_input_was_truncated(bool isLost)
+    {
+        await ProduceAsync("a", "b");
+        var idle = _deployment.Start(_topology, _deployment.Options with { AutoOffsetReset = AutoOffsetReset.Latest });
+        await Eventually.AssertAsync(async () =>
+            Assert.NotEmpty(await _deployment.Admin.ListGroupOffsetsAsync(_deployment.Id)));
+        await idle.StopAsync();
+
+        await broker.RestartAsync(_input, keptOffsets: isLost ? 1 : 2);
+        await ProduceAsync("c");
+
+        if (isLost)
+            Assert.Contains("was truncated or replaced", await Start().FailureAsync());
+        else
+            Assert.Null((await CountAsync("end")).App.LastError);
+    }
+
     [Fact]
     public async Task Compaction_and_a_new_leader_do_not_stop_the_count()
     {
