@@ -43,7 +43,7 @@ internal sealed class KeySample
     public bool HasMisplacedKeys => _partitioners.All(static one => !one.FitsCurrentCount);
 
     /// <summary>Whether added partitions explain the misplaced keys. A custom partitioner does not fit.</summary>
-    public bool ShowsGrowth => HasMisplacedKeys && _partitioners.Any(static one => one.FitsGrowingCount);
+    public bool ShowsGrowth => HasMisplacedKeys && _partitioners.Any(static one => one.FitsEarlierCounts);
 
     /// <summary>The snapshot must have all partitions of the source's topic.</summary>
     public static async Task<KeySample> ReadAsync(
@@ -70,22 +70,26 @@ internal sealed class KeySample
 
     private sealed class Partitioner(int partitions, PartitionOfKey partitionOf)
     {
-        /// <summary>For each partition, the lowest count that the topic can have had at its latest record.</summary>
-        private readonly int[] _counts = [.. Enumerable.Range(1, partitions)];
+        /// <summary>The count that explained the last misplaced key. It probably explains the next one too.</summary>
+        private int _earlierCount = 1;
 
         public bool FitsCurrentCount { get; private set; } = true;
 
-        /// <summary>Whether each key fits a partition count that never shrinks from one offset to the next.</summary>
-        public bool FitsGrowingCount { get; private set; } = true;
+        /// <summary>Whether each key fits the current or a lower partition count. Their order proves nothing, because
+        /// each producer learns of added partitions at another time.</summary>
+        public bool FitsEarlierCounts { get; private set; } = true;
 
         public void Check(ReadOnlySpan<byte> key, int partition)
         {
-            FitsCurrentCount = FitsCurrentCount && partitionOf(key, partitions) == partition;
-            while (FitsGrowingCount && partitionOf(key, _counts[partition]) != partition)
-            {
-                _counts[partition]++;
-                FitsGrowingCount = _counts[partition] <= partitions;
-            }
+            if (!FitsEarlierCounts || partitionOf(key, partitions) == partition)
+                return;
+            FitsCurrentCount = false;
+            if (partitionOf(key, _earlierCount) == partition)
+                return;
+            _earlierCount = partition + 1;
+            while (_earlierCount < partitions && partitionOf(key, _earlierCount) != partition)
+                _earlierCount++;
+            FitsEarlierCounts = _earlierCount < partitions;
         }
     }
 }
