@@ -68,9 +68,17 @@ public sealed class SignalTests(KafkaFixture kafka) : IClassFixture<KafkaFixture
         Assert.Contains("sale reports a problem", await RunAsync(worker, "list"));
         await using var producer = new KafkaProducer(new() { BootstrapServers = kafka.BootstrapServers });
         await producer.SendAsync(new ProducerRecord("sale-signal", Encoding.UTF8.GetBytes(Signal(id: 1))));
-        await Eventually.AssertAsync(async () => Assert.Contains("has no key", await StatusAsync("warning")));
+        await Eventually.AssertAsync(async () =>
+            Assert.Contains("has no key. Use the key sale", await StatusAsync("warning")));
         await RunAsync(worker, "snapshot sale --stop");
         await Eventually.EqualAsync("", () => StatusAsync("warning"));
+
+        // The warning has advised the topic prefix as the key.
+        await postgres.RunAsync("", "insert into items values (1, 1)");
+        await producer.SendAsync(
+            new ProducerRecord("sale-signal", Encoding.UTF8.GetBytes(Signal(id: 1)), "sale"u8.ToArray()));
+        await Eventually.AssertAsync(async () => Assert.Single(
+            await kafka.ReadAllAsync("sale.public.items"), record => record.Value!.Contains("\"op\":\"r\"")));
     }
 
     [Fact, Requires(Need.Databases)]

@@ -1,3 +1,6 @@
+using System.Text.Json;
+using System.Text.RegularExpressions;
+
 namespace Platform.Connect.Tests;
 
 /// <summary>Each test fails a source, follows the advice in its trace, and compares the topic with the input.</summary>
@@ -47,6 +50,33 @@ public sealed class SourceRemedyTests(KafkaFixture kafka) : IClassFixture<KafkaF
 
         await RaiseTopicLimitAsync();
         await worker.PutAsync(_name, config.With([new("producer.override.max.request.size", LargeEnough)]));
+
+        await AssertTopicAsync(lines);
+    }
+
+    [Fact]
+    public async Task The_advised_spellings_of_a_class_and_a_config_deliver_all_lines()
+    {
+        string[] lines = ["a", "b"];
+        await File.WriteAllLinesAsync(kafka.PathOf(_name), lines);
+        await using var worker = await StartWorkerAsync();
+        var config = new Dictionary<string, string>
+        {
+            ["connector.class"] = "FileStreamSorce",
+            ["file"] = kafka.PathOf(_name),
+            ["topic"] = _name,
+            ["value.convertor"] = "StringConverter",
+        };
+        async Task<string> AdviceAsync(string path) => Regex.Match(
+            $"{(await worker.SendAsync("PUT", path, JsonSerializer.Serialize(config))).Body}",
+            @"Did you mean (\S+)\?").Groups[1].Value;
+
+        config["connector.class"] = await AdviceAsync($"/connectors/{_name}/config");
+        config["name"] = _name;
+        var key = await AdviceAsync($"/connector-plugins/{config["connector.class"]}/config/validate");
+        config[key] = "StringConverter";
+        config.Remove("value.convertor");
+        await worker.PutAsync(_name, new Config(config));
 
         await AssertTopicAsync(lines);
     }

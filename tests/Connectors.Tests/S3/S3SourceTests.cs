@@ -1,4 +1,5 @@
 using System.IO.Compression;
+using Platform.Connect.Mappings;
 using Platform.Connectors.S3;
 
 namespace Platform.Connectors.Tests.S3;
@@ -122,6 +123,29 @@ public sealed class S3SourceTests(S3Fixture s3) : IAsyncLifetime
 
         var records = await source.ReadAsync(2);
         Assert.Equal(["""{"v":true}""", """{"v":false}"""], records.Select(record => JsonOf(record.Value)));
+    }
+
+    [Theory]
+    [InlineData("null")]
+    [InlineData("deflate")]
+    [InlineData("snappy")]
+    public async Task An_Avro_file_with_another_codec_arrives_in_each_advised_one(string codec)
+    {
+        const string Key = "topics/t/t+0+0.avro";
+        var writer = AvroFileWriter.Format(codec, new MappingOptions()).CreateWriter(Schema.Int32);
+        writer.Add(new SinkRecord { Topic = "t", Value = new(Schema.Int32, 7) });
+        byte[] file = [.. await writer.FinishAsync(CancellationToken.None)];
+        var codecName = (char)(2 * codec.Length) + codec;
+        var asBzip2 = Encoding.Latin1.GetString(file).Replace(codecName, "\nbzip2", StringComparison.Ordinal);
+        await s3.Server.WriteAsync(_bucket, Key, Encoding.Latin1.GetBytes(asBzip2));
+        await using var source = await StartAsync(("format.class", S3Keys.Avro));
+        var error = await Assert.ThrowsAsync<ConnectException>(() => source.ReadAsync(1));
+        Assert.Contains("'bzip2' is not supported. Use null, deflate or snappy", error.Message);
+
+        await s3.Server.WriteAsync(_bucket, Key, file);
+        await source.StartAsync();
+
+        Assert.Equal("7", JsonOf((await source.ReadAsync(1)).Single().Value));
     }
 
     [Fact]

@@ -6,17 +6,18 @@ namespace Platform.Connectors.Tests.Search;
 /// <summary>One OpenSearch node for a class of tests.</summary>
 public sealed class OpenSearchFixture : IAsyncLifetime
 {
-    private readonly OpenSearchServer _server = new();
     private readonly HttpClient _http = new();
 
-    public Uri Address => _server.Address;
+    public OpenSearchServer Server { get; init; } = new();
 
-    public Task InitializeAsync() => _server.StartAsync();
+    public Uri Address => Server.Address;
+
+    public Task InitializeAsync() => Server.StartAsync();
 
     public async Task DisposeAsync()
     {
         _http.Dispose();
-        await _server.DisposeAsync();
+        await Server.DisposeAsync();
     }
 
     public async Task<JsonNode> SendAsync(string method, string path, string? json = null)

@@ -1,6 +1,8 @@
 using Platform.Connectors.Converters;
+using Platform.Connectors.Search;
 using Platform.Connectors.Tests.Converters;
 using Platform.Connectors.Transforms;
+using Platform.Testing.Servers;
 
 namespace Platform.Connectors.Tests.Search;
 
@@ -48,6 +50,30 @@ public sealed partial class SearchSinkTests
         await PutAsync(record, [.. stream, ("data.stream.timestamp.field", "id")]);
 
         Assert.Equal(["""a {"id":7,"@timestamp":7}"""], await search.DocumentsAsync("metrics-shop-untimed"));
+    }
+
+    [Fact, Requires(Need.OpenSearch)]
+    public async Task A_server_with_the_advised_limit_indexes_a_large_document()
+    {
+        var large = $$"""{"text":"{{new string('x', OpenSearchServer.MaxRequestBytes)}}"}""";
+        var record = At("large", 0, "a", large);
+        await AssertAdviceAsync(record, "Raise its http.max_content_length");
+
+        var raised = new OpenSearchFixture { Server = new() { RequestLimit = 2 * OpenSearchServer.MaxRequestBytes } };
+        try
+        {
+            await raised.InitializeAsync();
+            await using var sink = new SinkTaskDriver(
+                new ElasticsearchSinkConnector(), new Config(("connection.url", $"{raised.Address}")));
+            await sink.StartAsync();
+            await sink.PutAsync(record);
+
+            Assert.Equal([$"a {large}"], await raised.DocumentsAsync("large"));
+        }
+        finally
+        {
+            await raised.DisposeAsync();
+        }
     }
 
     private static SinkRecord Transform(Transformation transformation, SinkRecord record, string config)

@@ -31,6 +31,26 @@ public sealed class RemedyTests(CliFolder cli, ClusterPair clusters) : LinkTestB
     }
 
     [Fact]
+    public async Task A_mirror_continues_without_a_rejected_config_once_that_is_excluded()
+    {
+        const string Exclude = "topic.config.sync.exclude=max.compaction.lag.ms";
+        await Source.CreateTopicAsync(Name);
+        await using (StartLink(Exclude))
+        {
+            await UntilEqualAsync();
+            await SetAsync(Target, "max.compaction.lag.ms", "1000");
+            await SetAsync(Source, "min.compaction.lag.ms", "5000");
+            await UntilDescribedAsync("Add it to topic.config.sync.exclude");
+            await SendAsync("a");
+        }
+
+        await using var link = StartLink($"{Exclude},min.compaction.lag.ms");
+
+        await UntilEqualAsync();
+        Assert.Contains("max.compaction.lag.ms=1000", await Target.OwnConfigsAsync(Name));
+    }
+
+    [Fact]
     public async Task Another_link_copies_a_topic_that_appears_after_the_promotion()
     {
         var later = Name + "later";
@@ -46,4 +66,10 @@ public sealed class RemedyTests(CliFolder cli, ClusterPair clusters) : LinkTestB
 
         await UntilEqualAsync(later);
     }
+
+    private Task SetAsync(BackupCluster cluster, string config, string value) =>
+        cluster.Admin.IncrementalAlterConfigsAsync(new Dictionary<ConfigResource, IReadOnlyList<AlterConfig>>
+        {
+            [ConfigResource.Topic(Name)] = [AlterConfig.Set(config, value)],
+        }).ThrowIfAnyFailed();
 }

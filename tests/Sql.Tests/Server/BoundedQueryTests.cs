@@ -240,6 +240,9 @@ public sealed class BoundedQueryTests(DevFixture dev) : ClientQueryTest(dev)
         while (await rows.ReadLineAsync() is { } line)
             last = line;
         Assert.Contains(lastLine, last);
+        // The advised second run reads the records that the topic has now.
+        if (topic == "purged")
+            await AssertRowsAsync("[49]", "SELECT n FROM purged;");
     }
 
     [Theory]

@@ -124,6 +124,12 @@ public sealed class PushQueryTests(DevFixture dev) : ClientQueryTest(dev)
 
         Assert.Equal("[7]\n", await rows.ReadToEndAsync());
         Assert.Contains("Partitions were added", await windows.ReadToEndAsync());
+
+        // The error advises to run the query again.
+        (_, windows) = await Api.SubscribeAsync(
+            $"SELECT k, SUM(n) FROM growing {Window} GROUP BY k EMIT CHANGES LIMIT 1;");
+        await ProduceAsync(RecordOf("growing", "{'n':8}", key: "a"));
+        Assert.Equal("[\"a\",8]\n", await windows.ReadToEndAsync());
     }
 
     [Fact]

@@ -11,6 +11,9 @@ public sealed class OpenSearchServer : IAsyncDisposable
     private readonly int _port = Ports.Free();
     private TestProcess? _process;
 
+    /// <summary>The value of <c>http.max_content_length</c>.</summary>
+    public int RequestLimit { get; init; } = MaxRequestBytes;
+
     public Uri Address => new($"http://127.0.0.1:{_port}");
 
     private static string Installation => $"{Tools.OpenSearch}/libexec/opensearch";
@@ -51,7 +54,7 @@ public sealed class OpenSearchServer : IAsyncDisposable
         await File.WriteAllLinesAsync($"{_home}/config/opensearch.yml",
         [
             "discovery.type: single-node", "network.host: 127.0.0.1", $"http.port: {_port}", $"transport.port: {Ports.Free()}",
-            $"http.max_content_length: {MaxRequestBytes}b", "cluster.routing.allocation.disk.threshold_enabled: false",
+            $"http.max_content_length: {RequestLimit}b", "cluster.routing.allocation.disk.threshold_enabled: false",
         ]);
         await File.WriteAllLinesAsync($"{_home}/config/log4j2.properties",
         [

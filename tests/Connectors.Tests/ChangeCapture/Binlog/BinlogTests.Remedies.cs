@@ -1,3 +1,6 @@
+using System.Buffers.Binary;
+using System.IO.Hashing;
+using Platform.Connectors.ChangeCapture.MySql;
 using Platform.Connectors.Tests.Databases;
 
 namespace Platform.Connectors.Tests.ChangeCapture.Binlog;
@@ -34,6 +37,21 @@ public abstract partial class BinlogTests
             await driver.DisposeAsync();
             await PurgeAsync(database);
         }
+    }
+
+    [Fact]
+    public async Task After_rows_in_an_unsupported_event_an_offset_reset_delivers_them()
+    {
+        var database = await CreateAsync($"flush binary logs; {Items}");
+        await using var driver = await StartAsync(database);
+        await driver.ReadAsync(1);
+        await driver.StopAsync();
+        await database.RunAsync(Insert(2, 2));
+
+        await ChangeLastRowEventAsync(database, EventType.LastUnsupportedRows);
+        await driver.RestartAsync();
+
+        await AssertResetDeliversBothRowsAsync(database, driver, "which is not supported. Reset the connector's");
     }
 
     [Fact]
@@ -169,11 +187,33 @@ public abstract partial class BinlogTests
         Assert.Equal(["r 1", "r 2"], await driver.ReadChangesAsync(2));
     }
 
-    private static async Task CorruptAsync(TestDatabase database, string text)
+    private static async Task<FileStream> OpenLastBinlogAsync(TestDatabase database)
     {
         var lines = await database.RunAsync("select @@datadir; show binary logs");
         var path = lines[0] + lines[^1].Split('|')[0];
-        await using var file = new FileStream(path, FileMode.Open, FileAccess.ReadWrite, FileShare.ReadWrite);
+        return new FileStream(path, FileMode.Open, FileAccess.ReadWrite, FileShare.ReadWrite);
+    }
+
+    private static async Task ChangeLastRowEventAsync(TestDatabase database, EventType type)
+    {
+        await using var file = await OpenLastBinlogAsync(database);
+        var events = await database.RunAsync($"show binlog events in '{Path.GetFileName(file.Name)}'");
+        var columns = events.Last(line => line.Contains("|Write_rows")).Split('|');
+        var start = long.Parse(columns[1], null);
+        var header = new byte[13];
+        RandomAccess.Read(file.SafeFileHandle, header, start);
+        // The header has the timestamp, the type, the server id and the size. The checksum ends the event.
+        var bytes = new byte[BinaryPrimitives.ReadInt32LittleEndian(header.AsSpan(9))];
+        RandomAccess.Read(file.SafeFileHandle, bytes, start);
+        bytes[sizeof(uint)] = (byte)type;
+        var checksum = Crc32.HashToUInt32(bytes.AsSpan(..^sizeof(uint)));
+        BinaryPrimitives.WriteUInt32LittleEndian(bytes.AsSpan(^sizeof(uint)), checksum);
+        RandomAccess.Write(file.SafeFileHandle, bytes, start);
+    }
+
+    private static async Task CorruptAsync(TestDatabase database, string text)
+    {
+        await using var file = await OpenLastBinlogAsync(database);
         var bytes = new byte[file.Length];
         await file.ReadExactlyAsync(bytes);
         file.Position = bytes.AsSpan().LastIndexOf(Encoding.UTF8.GetBytes(text));
