@@ -29,6 +29,8 @@ internal enum ResultFormat
 /// <summary>Writes a result to an HTTP response, and flushes each batch.</summary>
 internal sealed class ResultSink(HttpResponse response, ResultFormat format) : IResultSink
 {
+    private const string JavaClient = "ksqlDB Java Client v";
+
     private readonly StreamedItems _items = new(response.BodyWriter, isArray: format != ResultFormat.Delimited);
     private readonly bool _hasEnvelopes = format is ResultFormat.Ksql or ResultFormat.Protobuf;
     private IReadOnlyList<Column>? _columns;
@@ -39,7 +41,10 @@ internal sealed class ResultSink(HttpResponse response, ResultFormat format) : I
 
     /// <summary>Whether the format has no final message, and the client has not said how it wants warnings.</summary>
     private bool EmbedsWarnings =>
-        !_hasEnvelopes && response.HttpContext.Request.Query["warnings"] is not ["true" or "false"];
+        !_hasEnvelopes && !IsJavaClient && response.HttpContext.Request.Query["warnings"] is not ["true" or "false"];
+
+    private bool IsJavaClient =>
+        response.HttpContext.Request.Headers.UserAgent.ToString().StartsWith(JavaClient, StringComparison.Ordinal);
 
     private string MediaType => format switch
     {
@@ -113,9 +118,13 @@ internal sealed class ResultSink(HttpResponse response, ResultFormat format) : I
 
     public Task WarnAsync(string message, CancellationToken cancellation)
     {
-        if (response.HttpContext.Request.Query["warnings"] != "true")
+        if (response.HttpContext.Request.Query["warnings"] != "true" && !IsJavaClient)
             return Task.CompletedTask;
-        _items.Write(new JsonObject { ["warning"] = message });
+        var item = new JsonObject { ["warning"] = message };
+        // The Java client has no API for warnings. It logs an item with this field, and fails at any other.
+        if (IsJavaClient)
+            item["consistencyToken"] = "";
+        _items.Write(item);
         return FlushAsync(cancellation);
     }
 
@@ -125,7 +134,7 @@ internal sealed class ResultSink(HttpResponse response, ResultFormat format) : I
     {
         if (!hasMoreThanHeader || !EmbedsWarnings)
             return Task.CompletedTask;
-        // ksqlDB's Java client takes any object after the header for an error, and shows the field "message".
+        // Many clients take any object after the header for an error, and show the field "message".
         _items.Write(new JsonObject { ["warning"] = message, ["message"] = message });
         return FlushAsync(cancellation);
     }

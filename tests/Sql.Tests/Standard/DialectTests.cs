@@ -104,7 +104,7 @@ public sealed class DialectTests(DevFixture dev) : ClientQueryTest(dev)
         Assert.Contains("LOG(x) is the natural logarithm", await response.Content.ReadAsStringAsync());
     }
 
-    // ksqlDB's Java client ignores unknown fields of the header, and fails at any later object.
+    // Many clients ignore unknown fields of the header, and fail at any later object.
     [Theory]
     [InlineData("noted_spelling", "2", false)]
     [InlineData("noted_omission", "'two'", true)]
@@ -123,6 +123,28 @@ public sealed class DialectTests(DevFixture dev) : ClientQueryTest(dev)
             Assert.Contains("\"message\":\"Query Completed. Skipped records: 1.", Assert.Single(lines[2..]));
         else
             Assert.Empty(lines[2..]);
+    }
+
+    [Theory]
+    [InlineData("java_lines", "application/vnd.ksqlapi.delimited.v1")]
+    [InlineData("java_items", "application/vnd.ksql.v1+json")]
+    public async Task The_Java_client_gets_each_warning_in_an_item_that_it_logs(string name, string mediaType)
+    {
+        await CreateTopicAsync(name, partitions: 1, "{'n':1}", "{'n':'two'}");
+        await Api.RunAsync($"CREATE STREAM {name} (n INT) WITH (KAFKA_TOPIC='{name}', FORMAT='JSON');");
+        using var request = new HttpRequestMessage(HttpMethod.Post, "/query-stream");
+        request.Content = JsonContent.Create(new { Sql = $"SELECT MIN(LOG(n)) FROM {name};" });
+        request.Headers.Add("Accept", mediaType);
+        request.Headers.Add("User-Agent", "ksqlDB Java Client v7.9.0");
+
+        using var response = await Api.Http.SendAsync(request);
+
+        var lines = (await response.Content.ReadAsStringAsync()).Split('\n');
+        var warnings = lines.Where(static line => line.Contains("\"warning\"")).ToList();
+        Assert.Contains("queryId", lines[0]);
+        Assert.Contains(warnings, static line => line.Contains("LOG(x) is the natural logarithm"));
+        Assert.Contains(warnings, static line => line.Contains("Skipped records: 1."));
+        Assert.All(warnings, static line => Assert.Contains("\"consistencyToken\":\"\"", line));
     }
 
     [Fact]
