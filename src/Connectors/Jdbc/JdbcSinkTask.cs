@@ -28,6 +28,9 @@ internal sealed class JdbcSinkTask(SinkTaskContext context) : SinkTask
     /// connection while it runs. Null after a failure.</summary>
     private Task<bool>? _writing;
 
+    /// <summary>The records of the last put that returned. The worker does not pass them again.</summary>
+    private IReadOnlyList<SinkRecord> _returned = [];
+
     /// <summary>The id and the rows of the last transaction that got no response to its COMMIT.</summary>
     private (string Id, List<RowRun> Runs)? _lostCommit;
 
@@ -63,6 +66,7 @@ internal sealed class JdbcSinkTask(SinkTaskContext context) : SinkTask
         {
             await LeaveIfShuttingDownAsync(cancellation);
             await WriteAsync(records, cancellation);
+            _returned = records;
             if (_history.Metadata != known)
                 context.RequestCommit();
         }
@@ -107,6 +111,7 @@ internal sealed class JdbcSinkTask(SinkTaskContext context) : SinkTask
         // The next owner may write some of these rows, so they no longer show the outcome.
         _lostCommit = null;
         _earlier = [.. _earlier.Where(record => !partitions.Contains(record.Origin))];
+        _returned = [.. _returned.Where(record => !partitions.Contains(record.Origin))];
     }
 
     public override async ValueTask DisposeAsync()
@@ -179,6 +184,7 @@ internal sealed class JdbcSinkTask(SinkTaskContext context) : SinkTask
         var runs = _writing is null ? null : await TryMapAsync(records, cancellation);
         if (!await FinishEarlierAsync(cancellation))
             runs = null;
+        Unconfirmed.RemovePassed(_returned);
         var unwritten = await WithoutCommittedAsync(records, cancellation);
         if (unwritten.Count < records.Count)
             runs = null;
@@ -214,11 +220,10 @@ internal sealed class JdbcSinkTask(SinkTaskContext context) : SinkTask
         {
             var connection = await ConnectAsync(cancellation);
             // Mapping the records again would include those that the database had rejected.
-            var runs = _lostCommit is { } own && own.Id == transaction
-                ? own.Runs
-                : await TryMapAsync(part, cancellation);
+            var ownRuns = _lostCommit is { } own && own.Id == transaction ? own.Runs : null;
+            var runs = ownRuns ?? await TryMapAsync(part, cancellation);
             return _settings.CommitCheck is { } check
-                ? await check.WasCommittedAsync(connection, transaction, runs, cancellation)
+                ? await check.WasCommittedAsync(connection, transaction, runs, ownRuns is null, cancellation)
                 : false;
         }, cancellation);
 
@@ -278,7 +283,7 @@ internal sealed class JdbcSinkTask(SinkTaskContext context) : SinkTask
         {
             await _settings.Dialect.WriteAsync(connection, runs, cancellation);
             // A deferred constraint fails only here.
-            await CommitAsync(connection, records, runs, cancellation);
+            await CommitAsync(connection, records, runs, hasRejectedRows: false, cancellation);
             return true;
         }
         catch (DbException error) when (!DatabaseErrors.IsTransient(error))
@@ -289,11 +294,12 @@ internal sealed class JdbcSinkTask(SinkTaskContext context) : SinkTask
     }
 
     private async Task CommitAsync(
-        DbConnection connection, IReadOnlyList<SinkRecord> records, List<RowRun> runs, CancellationToken cancellation)
+        DbConnection connection, IReadOnlyList<SinkRecord> records, List<RowRun> runs, bool hasRejectedRows,
+        CancellationToken cancellation)
     {
         // Repeating any other statement is harmless.
         var transaction = _settings.CommitCheck is { } check && runs.Exists(run => run.Shape.Kind == WriteKind.Insert)
-            ? await check.IdentifyAsync(connection, cancellation)
+            ? await check.IdentifyAsync(connection, hasRejectedRows, cancellation)
             : null;
         try
         {
@@ -370,6 +376,7 @@ internal sealed class JdbcSinkTask(SinkTaskContext context) : SinkTask
             if ((mappingError ?? rejections.GetValueOrDefault(row!)) is { } error)
                 await context.ReportErrorAsync(record, error, cancellation);
         }
-        await CommitAsync(connection, records, rows.FindAll(row => !rejections.ContainsKey(row)), cancellation);
+        var accepted = rows.FindAll(row => !rejections.ContainsKey(row));
+        await CommitAsync(connection, records, accepted, hasRejectedRows: rejections.Count > 0, cancellation);
     }
 }

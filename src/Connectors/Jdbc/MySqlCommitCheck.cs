@@ -9,11 +9,16 @@ namespace Platform.Connectors.Jdbc;
 /// shutdown of MariaDB drops the response to a COMMIT.</summary>
 internal sealed class MySqlCommitCheck(SqlDialect dialect) : CommitCheck
 {
-    public override Task<string?> IdentifyAsync(DbConnection connection, CancellationToken cancellation) =>
-        Task.FromResult<string?>(Guid.NewGuid().ToString("N"));
+    /// <summary>Ends the id of a transaction in which the database has rejected rows.</summary>
+    private const string RejectionsSuffix = "-partial";
+
+    public override Task<string?> IdentifyAsync(
+        DbConnection connection, bool hasRejectedRows, CancellationToken cancellation) =>
+        Task.FromResult<string?>($"{Guid.NewGuid():N}{(hasRejectedRows ? RejectionsSuffix : "")}");
 
     public override async Task<bool?> WasCommittedAsync(
-        DbConnection connection, string transaction, List<RowRun>? runs, CancellationToken cancellation)
+        DbConnection connection, string transaction, List<RowRun>? runs, bool isRemapped,
+        CancellationToken cancellation)
     {
         if (runs?.FindLast(run => run.Shape.Kind == WriteKind.Insert) is not { } inserts)
             return null;
@@ -29,8 +34,10 @@ internal sealed class MySqlCommitCheck(SqlDialect dialect) : CommitCheck
         }
         catch (MySqlException error) when (!DatabaseErrors.IsTransient(error))
         {
-            // The first attempt found the keys free, so the last row cannot be older than that attempt.
-            wasCommitted = error.ErrorCode == MySqlErrorCode.DuplicateKeyEntry ? existed == true : null;
+            // The last row is not older than the first attempt, unless that attempt rejected it as a duplicate. If it
+            // may have, the task writes the records again, and the unique key rejects those that the table has.
+            var mayBeOlder = isRemapped && transaction.EndsWith(RejectionsSuffix, StringComparison.Ordinal);
+            wasCommitted = error.ErrorCode == MySqlErrorCode.DuplicateKeyEntry ? existed == true && !mayBeOlder : null;
         }
         await connection.ExecuteAsync("ROLLBACK", cancellation);
         return wasCommitted;

@@ -38,6 +38,20 @@ internal sealed class UnconfirmedCommits(SinkTaskContext context, FieldHistory h
             _ranges.Remove(partition);
     }
 
+    /// <summary>Forgets the committed ranges whose end these records have reached. A recreated or truncated topic uses
+    /// their offsets again for other records.</summary>
+    public void RemovePassed(IReadOnlyList<SinkRecord> records)
+    {
+        if (_ranges.Count == 0)
+            return;
+        foreach (var record in records)
+        {
+            var range = _ranges.GetValueOrDefault(record.Origin);
+            if (range is { IsCommitted: true } && record.Offset + 1 >= range.End)
+                _ranges.Remove(record.Origin);
+        }
+    }
+
     /// <summary>Commits the notes, and returns the offsets that the worker may commit without erasing one.</summary>
     public async ValueTask<IReadOnlyDictionary<TopicPartition, long>> SaveAsync(
         IReadOnlyDictionary<TopicPartition, long> offsets, CancellationToken cancellation)

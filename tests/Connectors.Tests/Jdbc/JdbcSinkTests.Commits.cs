@@ -76,6 +76,49 @@ public sealed partial class JdbcSinkTests
         Assert.Equal(["4|3"], await database.RunAsync(Totals));
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_successor_does_not_take_a_rejected_duplicate_for_proof_of_the_commit(bool commits)
+    {
+        var database = await servers.MariaDbAsync(
+            "create table items (id int primary key, name text); insert into items values (2, 'a')");
+        await using var wire = new TroubledWire(database.Server.Port);
+        await using var sink = await StartAsync(ConfigThrough(wire, database).With([new("errors.tolerance", "all")]));
+        await LoseCommitAndRestartAsync(sink, wire, commits, count: 3);
+
+        await PutWithRetriesAsync(sink, Rows(0, 3));
+
+        Assert.Equal(["3|3"], await database.RunAsync(Totals));
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_commit_that_was_confirmed_later_does_not_skip_the_records_of_a_recreated_topic(bool restarts)
+    {
+        var database = await servers.PostgresAsync("create table items (id int, name text)");
+        await using var wire = new TroubledWire(database.Server.Port);
+        await using var sink = await StartAsync(ConfigThrough(wire, database));
+        if (restarts)
+            await LoseCommitAndRestartAsync(sink, wire, commits: true, count: 3);
+        else
+            wire.BreakOnceAt("COMMIT", reachesServer: true);
+        await PutWithRetriesAsync(sink, Rows(0, 3));
+        await PutWithRetriesAsync(sink);
+
+        await sink.PutAsync(new SinkRecord
+        {
+            Topic = "items",
+            Partition = 0,
+            Origin = Items,
+            Offset = 0,
+            Value = Row(3, "new").Item2,
+        });
+
+        Assert.Equal(["4|4"], await database.RunAsync(Totals));
+    }
+
     private static async Task LoseCommitAndRestartAsync(SinkTaskDriver sink, TroubledWire wire, bool commits, int count)
     {
         wire.BreakOnceAt("COMMIT", reachesServer: commits, thenFails: true);
