@@ -13,6 +13,9 @@ namespace Platform.Streams.Runtime;
 /// <param name="IsInAnotherEpoch">Whether the offset no longer belongs to the record's leader epoch.</param>
 internal sealed record FoundRecord(RecordFingerprint? Fingerprint, bool IsInAnotherEpoch = false)
 {
+    /// <summary>Whether the fingerprint is that of a transaction marker.</summary>
+    public bool IsMarker { get; init; }
+
     /// <summary>Whether the offset belongs to an aborted transaction, as after the loss of a commit marker.</summary>
     public bool IsAborted { get; init; }
 
@@ -117,7 +120,10 @@ internal sealed class RecordLookup(KafkaCluster cluster)
                 if (!batch.Header.IsControl && !committed.Contains(batch.Header.BaseOffset))
                     return new(Fingerprint: null) { IsAborted = true };
                 var fingerprint = RecordFingerprint.Of(offset, record.Timestamp, record.Key, record.Value);
-                return new(fingerprint with { LeaderEpoch = batch.Header.PartitionLeaderEpoch });
+                return new(fingerprint with { LeaderEpoch = batch.Header.PartitionLeaderEpoch })
+                {
+                    IsMarker = batch.Header.IsControl,
+                };
             }
         }
         return null;

@@ -1,4 +1,5 @@
 using Platform.Client.Consuming;
+using Platform.Protocol.Records;
 using Platform.Streams.Records;
 using Platform.Streams.Topologies;
 
@@ -8,6 +9,9 @@ namespace Platform.Streams.Runtime;
 /// <param name="Logs">The ranges of its changelogs and inputs, and of one partition of each internal sink.</param>
 internal sealed record TaskStart(Dictionary<TopicPartition, LogRange> Logs)
 {
+    /// <summary>Limits the search for a record before the start offset. Each marker costs a fetch.</summary>
+    private const int MaxSkippedMarkers = 3;
+
     /// <summary>The first offset to process in each input partition. Empty for a standby task.</summary>
     public Dictionary<TopicPartition, long> Inputs { get; init; } = [];
 
@@ -59,13 +63,31 @@ internal sealed record TaskStart(Dictionary<TopicPartition, LogRange> Logs)
         Records.TryGetValue(partition, out var record) ? record : null;
 
     // A task that starts at the latest offset, or after a reset, has read no record that could expose a truncation.
+    // Only a committed record will do, because a restored backup has neither markers nor aborted records.
     private async Task AddPrecedingRecordAsync(
         RecordLookup lookup, TopicPartition input, CancellationToken cancellation)
     {
-        var preceding = new RecordFingerprint(Inputs[input] - 1, Hash: 0);
-        var found = await lookup.FindAsync(input, Logs[input], preceding, IsolationLevel.ReadUncommitted, cancellation);
-        if (found?.Fingerprint is { } record)
-            Records[input] = record;
+        try
+        {
+            for (var markers = 0; markers <= MaxSkippedMarkers; markers++)
+            {
+                var at = new RecordFingerprint(Inputs[input] - 1 - markers, Hash: 0);
+                var found = await lookup.FindAsync(input, Logs[input], at, IsolationLevel.ReadCommitted, cancellation);
+                if (found is { IsMarker: true })
+                    continue;
+                if (found?.Fingerprint is { } record)
+                    Records[input] = record;
+                return;
+            }
+        }
+        catch (KafkaException error) when (error.Code == ErrorCode.OffsetNotAvailable)
+        {
+            // An open transaction may still abort the record.
+        }
+        catch (CorruptRecordException)
+        {
+            // A reset is the way to skip a corrupt batch, so that batch must not stop the task again.
+        }
     }
 
     // Merged topics may have different partition counts, and a stateless application gets new tasks when a topic grows.

@@ -1,6 +1,7 @@
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
 using Platform.Client.Admin;
+using Platform.Client.Producing;
 using Platform.Protocol;
 
 namespace Platform.Sql.Tests.Server;
@@ -9,6 +10,8 @@ namespace Platform.Sql.Tests.Server;
 [Trait("Suite", "Slow"), Collection(nameof(ClientQueryServer))]
 public sealed class QueryRepairTests(DevFixture dev) : ClientQueryTest(dev)
 {
+    private const string PositionsSuffix = "-task-positions-changelog";
+
     [Fact]
     public async Task A_sum_that_overflows_stops_its_query_and_names_a_wider_type()
     {
@@ -131,16 +134,61 @@ public sealed class QueryRepairTests(DevFixture dev) : ClientQueryTest(dev)
         await Api.RunAsync($"PAUSE {id};");
         var topics = (await Admin.ListTopicsAsync()).Select(topic => topic.Name)
             .Where(topic => topic == name || (withInternalTopics && topic.Contains(id))).ToList();
-        var selection = topics.SelectMany(topic => (string[])["--topic", topic]);
-        await RunCommandAsync(["backup", "create", Dev.PathOf(name), .. selection]);
-        await Admin.DeleteTopicsAsync(topics).ThrowIfAnyFailed();
-        await Eventually.TrueAsync(async () => !(await Admin.ListTopicsAsync()).Any(one => topics.Contains(one.Name)));
 
-        await RunCommandAsync("backup", "restore", Dev.PathOf(name), "--without", "schemas");
+        await BackUpAndRestoreAsync(name, topics);
         await AppendAsync(name, partition: 0, 7, 8);
         await Api.RunAsync($"RESUME {id};");
 
         await Eventually.EqualAsync("[7,3][8,1]", () => Api.RowsAsync($"SELECT * FROM {name}_count ORDER BY n;"));
+    }
+
+    // A restore omits transaction markers and aborted records, so neither can be the compared record.
+    [Theory]
+    [InlineData("idle_committed", true)]
+    [InlineData("idle_aborted", false)]
+    public async Task A_count_that_started_after_a_transaction_continues_on_restored_topics(string name, bool commits)
+    {
+        Api.Properties["auto.offset.reset"] = "latest";
+        await CreateStreamAsync(name, partitions: 1, 7);
+        await using (var producer = new KafkaProducer(
+            new ProducerOptions { BootstrapServers = Dev.BootstrapServers, TransactionalId = name }))
+        {
+            await producer.InitTransactionsAsync();
+            producer.BeginTransaction();
+            await producer.SendAsync(RecordOf(name, "{'n':7}"));
+            await (commits ? producer.CommitTransactionAsync() : producer.AbortTransactionAsync());
+        }
+        var input = new TopicPartition(name, 0);
+        await Eventually.EqualAsync(3L, async () =>
+            (await Admin.ListOffsetsAsync([input], OffsetSpec.Latest))[input].Offset);
+        var id = await StartAsync($"CREATE TABLE {name}_count AS SELECT n, COUNT(*) FROM {name} GROUP BY n;");
+        List<string> topics = [];
+        await Eventually.TrueAsync(async () =>
+        {
+            topics = [.. (await Admin.ListTopicsAsync()).Select(topic => topic.Name).Where(one => one.Contains(id))];
+            var group = topics.Find(topic => topic.EndsWith(PositionsSuffix))?[..^PositionsSuffix.Length];
+            return group is not null && (await Admin.ListGroupOffsetsAsync(group)).ContainsKey(input);
+        });
+        await Api.RunAsync($"PAUSE {id};");
+        await BackUpAndRestoreAsync(name, [name, .. topics]);
+
+        await AppendAsync(name, partition: 0, 7, 8);
+        await Api.RunAsync($"RESUME {id};");
+
+        await Eventually.AssertAsync(async () =>
+        {
+            Assert.Empty((await ExplainAsync(id))["queryErrors"]!.AsArray().Select(error => $"{error}"));
+            Assert.Equal("[7,1][8,1]", await Api.RowsAsync($"SELECT * FROM {name}_count ORDER BY n;"));
+        });
+    }
+
+    private async Task BackUpAndRestoreAsync(string name, List<string> topics)
+    {
+        var selection = topics.SelectMany(topic => (string[])["--topic", topic]);
+        await RunCommandAsync(["backup", "create", Dev.PathOf(name), .. selection]);
+        await Admin.DeleteTopicsAsync(topics).ThrowIfAnyFailed();
+        await Eventually.TrueAsync(async () => !(await Admin.ListTopicsAsync()).Any(one => topics.Contains(one.Name)));
+        await RunCommandAsync("backup", "restore", Dev.PathOf(name), "--without", "schemas");
     }
 
     private async Task CreateStreamAsync(string name, int partitions, params int[] values)

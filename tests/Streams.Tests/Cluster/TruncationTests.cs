@@ -247,6 +247,28 @@ public sealed class TruncationTests(RestartableBroker broker) : IClassFixture<Re
     }
 
     [Fact]
+    public async Task A_count_that_is_reset_past_a_corrupt_batch_does_not_stop_at_it()
+    {
+        await ProduceAsync("corrupt");
+        await _deployment.Admin.AlterGroupOffsetsAsync(
+            _deployment.Id, new Dictionary<TopicPartition, OffsetAndMetadata> { [new(_input, 0)] = new(1) });
+        await broker.FlipFirstRecordAsync(_input);
+        try
+        {
+            await Assert.ThrowsAsync<CorruptRecordException>(() => FindInInputAsync(new(Offset: 0, Hash: 0)));
+
+            var instance = await CountAsync("end");
+            Assert.Null(instance.App.LastError);
+            await instance.StopAsync();
+        }
+        finally
+        {
+            // With a corrupt log, the broker would not start after another test's crash.
+            await broker.FlipFirstRecordAsync(_input);
+        }
+    }
+
+    [Fact]
     public async Task Compaction_and_a_new_leader_do_not_stop_the_count()
     {
         await (await CountAsync("a", "b")).StopAsync();
@@ -370,6 +392,18 @@ public sealed class RestartableBroker : StreamsBroker
         ["log.cleaner.backoff.ms"] = "50",
         ["log.cleaner.min.cleanable.ratio"] = "0",
     };
+
+    /// <summary>Inverts a byte of the topic's first batch on disk. A second call repairs it.</summary>
+    public async Task FlipFirstRecordAsync(string topic)
+    {
+        // Only crash recovery checks the batches.
+        await Nodes.StopAsync(1);
+        var segment = Assert.Single(Nodes.FilesOf(1, $"{topic}-0/*.log"));
+        var bytes = await File.ReadAllBytesAsync(segment);
+        bytes[RecordBatchHeader.Size] ^= 0xff;
+        await File.WriteAllBytesAsync(segment, bytes);
+        await Nodes.StartAsync(1);
+    }
 
     /// <summary>Crashes the broker. The topic loses its batches from an offset on.</summary>
     public async Task RestartAsync(string topic, long keptOffsets)
