@@ -28,7 +28,24 @@ public sealed class HttpSinkStopTests(KafkaFixture kafka) : IClassFixture<KafkaF
         await StopAndContinueAsync(records: 300);
     }
 
-    private async Task StopAndContinueAsync(int records)
+    [Fact]
+    public async Task The_records_before_a_request_that_hangs_are_not_sent_again()
+    {
+        var hanging = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        using var stopped = new ManualResetEventSlim();
+        _server.Respond = request =>
+        {
+            if (request.Body != "2")
+                return (200, "");
+            hanging.SetResult();
+            stopped.Wait(Eventually.Timeout);
+            return (503, "");
+        };
+
+        await StopAndContinueAsync(records: 4, () => hanging.Task.WaitAsync(Eventually.Timeout), stopped.Set);
+    }
+
+    private async Task StopAndContinueAsync(int records, Func<Task>? beforeStop = null, Action? afterStop = null)
     {
         string[] values = [.. Enumerable.Range(0, records).Select(number => $"{number}")];
         await kafka.ProduceAsync(_name, values);
@@ -38,9 +55,11 @@ public sealed class HttpSinkStopTests(KafkaFixture kafka) : IClassFixture<KafkaF
             await first.PutAsync(_name, new Config(("connector.class", "io.confluent.connect.http.HttpSinkConnector"),
                 ("topics", _name), ("http.api.url", _server.Url), ("value.converter", "StringConverter")));
             await Eventually.TrueAsync(() => _server.Accepted.Count >= 2);
+            await (beforeStop?.Invoke() ?? Task.CompletedTask);
         }
 
         _server.Respond = _ => (200, "");
+        afterStop?.Invoke();
         await using var second = await TestWorker.StartAsync(cluster);
 
         await Eventually.TrueAsync(() => _server.Accepted[^1].Body == values[^1]);

@@ -28,8 +28,8 @@ public abstract class SinkTask : IAsyncDisposable
     public virtual ValueTask<IReadOnlyDictionary<TopicPartition, long>> PreCommitAsync(
         IReadOnlyDictionary<TopicPartition, long> offsets, CancellationToken cancellation) => new(offsets);
 
-    /// <summary>Returns the offsets that may be committed although the task has failed. A plugin may have lost its
-    /// buffer by then, so the default is none.</summary>
+    /// <summary>Returns the offsets that may be committed although the task has failed or was aborted. A plugin may
+    /// have lost its buffer by then, so the default is none.</summary>
     internal virtual ValueTask<IReadOnlyDictionary<TopicPartition, long>> PreCommitAfterFailureAsync(
         IReadOnlyDictionary<TopicPartition, long> offsets, CancellationToken cancellation) =>
         new(new Dictionary<TopicPartition, long>());

@@ -13,6 +13,9 @@ internal sealed class SinkLoop(ConnectorSetup setup, IRunControl control, Retrie
     private const int MinPollMs = 50;
     private const int MaxPollMs = 1_000;
 
+    /// <summary>The worker abandons an aborted task after about this time.</summary>
+    private static readonly TimeSpan AbortedCommitTimeout = TimeSpan.FromSeconds(1);
+
     private readonly ErrorHandler _errors = new(setup, control.Counters);
     private readonly int _flushIntervalMs = setup.Worker.Config.Get(WorkerKeys.FlushIntervalMs);
     private readonly Dictionary<TopicPartition, long> _seeks = [];
@@ -166,16 +169,23 @@ internal sealed class SinkLoop(ConnectorSetup setup, IRunControl control, Retrie
         catch (ConnectException) when (_rebalanceFailure is null)
         {
             // Otherwise, the restart after a remedy would repeat every record since the last commit.
-            await CommitAfterFailureAsync();
+            await CommitAfterFailureAsync(control.Aborting);
+            throw;
+        }
+        catch (OperationCanceledException) when (control.Aborting.IsCancellationRequested && _rebalanceFailure is null)
+        {
+            // Otherwise, one slow request would make the successor repeat every record since the last commit.
+            using var timeout = new CancellationTokenSource(AbortedCommitTimeout, setup.Worker.Time);
+            await CommitAfterFailureAsync(timeout.Token);
             throw;
         }
     }
 
-    private async Task CommitAfterFailureAsync()
+    private async Task CommitAfterFailureAsync(CancellationToken cancellation)
     {
         try
         {
-            await CommitAsync(await _task!.PreCommitAfterFailureAsync(_offsets.Processed, control.Aborting));
+            await CommitAsync(await _task!.PreCommitAfterFailureAsync(_offsets.Processed, cancellation), cancellation);
         }
         catch (Exception error)
         {
@@ -339,14 +349,15 @@ internal sealed class SinkLoop(ConnectorSetup setup, IRunControl control, Retrie
         _commitAtMs = NowMs + _flushIntervalMs;
         if (_offsets.Processed.Count == 0)
             return;
-        await CommitAsync(await PreCommitAsync(new Dictionary<TopicPartition, long>(_offsets.Processed)));
+        var allowed = await PreCommitAsync(new Dictionary<TopicPartition, long>(_offsets.Processed));
+        await CommitAsync(allowed, control.Aborting);
     }
 
-    private async Task CommitAsync(IReadOnlyDictionary<TopicPartition, long> allowed)
+    private async Task CommitAsync(IReadOnlyDictionary<TopicPartition, long> allowed, CancellationToken cancellation)
     {
         if (_deadLetters is not null)
-            await _deadLetters.FlushAsync(control.Aborting);
-        await _offsets.CommitAsync(allowed, _task!.OffsetMetadata, control.Aborting);
+            await _deadLetters.FlushAsync(cancellation);
+        await _offsets.CommitAsync(allowed, _task!.OffsetMetadata, cancellation);
         ApplySeeks();
     }
 

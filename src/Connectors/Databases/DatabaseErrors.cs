@@ -32,8 +32,8 @@ internal static class DatabaseErrors
     };
 
     /// <summary>Whether a COMMIT with this error may have succeeded.</summary>
-    public static bool MayHaveCommitted(Exception error) =>
-        IsTransient(error) && error is not MySqlException { ErrorCode: MySqlErrorCode.LockDeadlock };
+    public static bool MayHaveCommitted(Exception error) => error is OperationCanceledException
+        || (IsTransient(error) && error is not MySqlException { ErrorCode: MySqlErrorCode.LockDeadlock });
 
     /// <summary>Whether the database rejected the values of a row, and may accept other rows.</summary>
     public static bool IsCausedByRow(Exception error) => error switch

@@ -62,6 +62,8 @@ internal sealed class JdbcSinkTask(SinkTaskContext context) : SinkTask
     public override async ValueTask PutAsync(IReadOnlyList<SinkRecord> records, CancellationToken cancellation)
     {
         var known = _history.Metadata;
+        // An aborted task must end the earlier transaction too, or it could not commit its offsets in time.
+        await using var abort = cancellation.Register(_disposing.Cancel);
         try
         {
             await LeaveIfShuttingDownAsync(cancellation);

@@ -11,7 +11,7 @@ internal sealed class UnconfirmedCommits(SinkTaskContext context, FieldHistory h
 
     private readonly Dictionary<TopicPartition, Range> _ranges = [];
 
-    /// <summary>Decides whether the transaction with an id and some records was committed. Null means unknown.</summary>
+    /// <summary>Decides whether the transaction that wrote some records was committed. Null means unknown.</summary>
     public delegate Task<bool?> Check(string transaction, IReadOnlyList<SinkRecord> records);
 
     /// <summary>Takes the note from a committed offset, and returns the rest of its metadata.</summary>
