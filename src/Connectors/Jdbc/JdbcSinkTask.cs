@@ -223,7 +223,7 @@ internal sealed class JdbcSinkTask(SinkTaskContext context) : SinkTask
             var connection = await ConnectAsync(cancellation);
             // Mapping the records again would include those that the database had rejected.
             var ownRuns = _lostCommit is { } own && own.Id == transaction ? own.Runs : null;
-            var runs = ownRuns ?? await TryMapAsync(part, cancellation);
+            var runs = ownRuns ?? await TryMapAsync(part, cancellation, omitsBadRecords: true);
             return _settings.CommitCheck is { } check
                 ? await check.WasCommittedAsync(connection, transaction, runs, ownRuns is null, cancellation)
                 : false;
@@ -251,14 +251,15 @@ internal sealed class JdbcSinkTask(SinkTaskContext context) : SinkTask
     }
 
     /// <summary>Returns null if a record does not fit its table.</summary>
-    private async Task<List<RowRun>?> TryMapAsync(IReadOnlyList<SinkRecord> records, CancellationToken cancellation)
+    private async Task<List<RowRun>?> TryMapAsync(
+        IReadOnlyList<SinkRecord> records, CancellationToken cancellation, bool omitsBadRecords = false)
     {
         var connection = await ConnectAsync(cancellation);
         _mapper ??= CreateMapper(connection);
         var runs = new List<RowRun>();
-        try
+        foreach (var record in records)
         {
-            foreach (var record in records)
+            try
             {
                 if (await _mapper.MapAsync(record, cancellation) is not var (shape, values))
                     continue;
@@ -266,10 +267,14 @@ internal sealed class JdbcSinkTask(SinkTaskContext context) : SinkTask
                     runs.Add(new RowRun(shape, []));
                 runs[^1].Rows.Add(values);
             }
-        }
-        catch (ConnectException error) when (error is not RetriableException)
-        {
-            return null;
+            catch (DataException) when (omitsBadRecords)
+            {
+                // The transaction that is being checked has no row for this record either.
+            }
+            catch (ConnectException error) when (error is not RetriableException)
+            {
+                return null;
+            }
         }
         return runs;
     }

@@ -119,10 +119,34 @@ public sealed partial class JdbcSinkTests
         Assert.Equal(["4|4"], await database.RunAsync(Totals));
     }
 
-    private static async Task LoseCommitAndRestartAsync(SinkTaskDriver sink, TroubledWire wire, bool commits, int count)
+    // The database rejects the first kind of value, and the second kind cannot become a row.
+    [Theory]
+    [InlineData(false, """{"id":"one"}""")]
+    [InlineData(true, """{"id":"one"}""")]
+    [InlineData(false, """{"id":1.5}""")]
+    [InlineData(true, """{"id":1.5}""")]
+    public async Task A_tolerated_bad_record_does_not_keep_a_successor_from_checking_the_commit(
+        bool commits, string value)
+    {
+        var database = await servers.MariaDbAsync("create table items (id int primary key, name text)");
+        await using var wire = new TroubledWire(database.Server.Port);
+        await using var sink = await StartAsync(ConfigThrough(wire, database).With([new("errors.tolerance", "all")]));
+        (SchemaAndValue, SchemaAndValue)[] rows = [Row(0, "a"), Json(value), Row(2, "a")];
+        await LoseCommitAndRestartAsync(sink, wire, commits, rows);
+
+        await PutWithRetriesAsync(sink, rows);
+
+        Assert.Equal(["2|2"], await database.RunAsync(Totals));
+    }
+
+    private static Task LoseCommitAndRestartAsync(SinkTaskDriver sink, TroubledWire wire, bool commits, int count) =>
+        LoseCommitAndRestartAsync(sink, wire, commits, Rows(0, count));
+
+    private static async Task LoseCommitAndRestartAsync(
+        SinkTaskDriver sink, TroubledWire wire, bool commits, (SchemaAndValue, SchemaAndValue)[] rows)
     {
         wire.BreakOnceAt("COMMIT", reachesServer: commits, thenFails: true);
-        await sink.PutAsync("items", Rows(0, count));
+        await sink.PutAsync("items", rows);
         await sink.RevokeAsync(Items);
         wire.Up = wire.Down = TroubledWire.Pass;
         await sink.StartAsync();
