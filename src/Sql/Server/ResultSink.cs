@@ -118,7 +118,8 @@ internal sealed class ResultSink(HttpResponse response, ResultFormat format) : I
 
     public Task WarnAsync(string message, CancellationToken cancellation)
     {
-        if (response.HttpContext.Request.Query["warnings"] != "true" && !IsJavaClient)
+        var choice = response.HttpContext.Request.Query["warnings"];
+        if (choice != "true" && (choice == "false" || !IsJavaClient))
             return Task.CompletedTask;
         var item = new JsonObject { ["warning"] = message };
         // The Java client has no API for warnings. It logs an item with this field, and fails at any other.
