@@ -71,6 +71,7 @@ public sealed class MetricsPageTests : IDisposable
         await using var dashboard = DashboardHost.Build(new DashboardOptions { BootstrapServers = broker.BootstrapServers, Metrics = _exporter });
         await using var worker = new Worker(new WorkerOptions(new WorkerConfig(StandaloneWorker), () => []));
         using var workerMetrics = new WorkerMetrics(worker);
+        using var linkMetrics = new Connectors.Links.LinkMetrics("link", task: 0, TimeProvider.System);
         using var queryMetrics = new QueryMetrics(() => []);
         return _exporter.Describe();
     }

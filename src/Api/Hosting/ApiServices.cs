@@ -73,6 +73,7 @@ internal static class ApiServices
         .AddScoped<QueueAdmin>()
         .AddScoped<QueueDescriber>()
         .AddHostedService<QueueSnapshots>()
+        .AddHostedService<QueueImport>()
         .AddHostedService<WebhookRunner>();
 
     private static IServiceCollection AddSchemaRegistry(this IServiceCollection services) => services

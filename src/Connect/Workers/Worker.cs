@@ -7,6 +7,8 @@ using Platform.Connect.Membership;
 using Platform.Connect.Plugins;
 using Platform.Connect.Storage;
 using Platform.Connect.Tasks;
+using Platform.Operations.Copying;
+using Platform.Operations.Services;
 
 namespace Platform.Connect.Workers;
 
@@ -38,6 +40,7 @@ internal sealed class Worker : IAsyncDisposable
     private readonly CancellationTokenSource _closing = new();
     private readonly Lock _lock = new();
     private Task _startup = Task.CompletedTask;
+    private Task _imports = Task.CompletedTask;
     private Task? _activation;
     private IMembership? _membership;
     private StatusPublisher? _publisher;
@@ -135,6 +138,7 @@ internal sealed class Worker : IAsyncDisposable
     {
         await Background.CancelAsync(Context.Time, _closing);
         await _startup;
+        await _imports;
         await Background.WhenEnded(_activation ?? Task.CompletedTask);
         IAsyncDisposable?[] inOrder = [_herder, _publisher, _membership, Configs, Statuses, Offsets, Admin];
         foreach (var part in inOrder.OfType<IAsyncDisposable>())
@@ -149,6 +153,12 @@ internal sealed class Worker : IAsyncDisposable
             Context.Logger.LogWarning("These worker configs have no effect: {Names}", string.Join(", ", Context.Config.Ignored));
         if (!_options.IsEmbedded || await Topics.ExistsAsync(Admin, Context.Config.Get(DistributedKeys.ConfigTopic), _closing.Token))
             await ActivateAsync(_closing.Token);
+        if (!Context.Config.IsDistributed)
+            return;
+        var topic = Context.Config.Get(DistributedKeys.ConfigTopic);
+        var watch = new HandoverWatch(LinkedService.Connectors, topic, Admin, Context.Logger);
+        var import = new ConnectorImport(this);
+        _imports = Background.Run(Context.Time, () => watch.RunAsync(import.ImportAsync, _closing.Token));
     }
 
     // A mistake here would otherwise appear only when a task starts.

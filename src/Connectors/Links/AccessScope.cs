@@ -1,4 +1,5 @@
 using Platform.Client.Admin;
+using Platform.Operations.Copying;
 using Platform.Operations.Services;
 
 namespace Platform.Connectors.Links;
@@ -18,6 +19,9 @@ internal sealed class AccessScope(
     /// <summary>Whether the target has applications of its own. Every cluster has service topics.</summary>
     private readonly bool _isShared = !others.All(ServiceCatalog.Defaults.IsOfServer);
 
+    /// <summary>The link's copies of service topics, including those that it is about to create.</summary>
+    public IReadOnlyCollection<StandbyTopic> Standbys { get; init; } = [];
+
     /// <summary>The ACLs that the target needs for those of the source.</summary>
     public List<AclBinding> CopiesOf(IReadOnlyCollection<AclBinding> acls)
     {
@@ -27,7 +31,7 @@ internal sealed class AccessScope(
         var hasAnyPrincipal = principals.Contains($"User:{AclBinding.Wildcard}");
         var rest = acls.Where(acl => acl.ResourceType != AclResourceType.Topic && !GrantsAdministration(acl))
             .Where(acl => !_isShared || hasAnyPrincipal || principals.Contains(acl.Principal));
-        return [.. ofTopics, .. rest];
+        return [.. ofTopics, .. rest, .. acls.SelectMany(DenialsOfStandbys).Distinct()];
     }
 
     /// <summary>Whether an ACL applies to a topic that the target has of its own.</summary>
@@ -61,6 +65,19 @@ internal sealed class AccessScope(
             return index < 0 ? [] : [acl.ResourceName];
         return sorted.Skip(index < 0 ? ~index : index)
             .TakeWhile(topic => topic.StartsWith(acl.ResourceName, StringComparison.Ordinal));
+    }
+
+    // A copied wildcard must not give a principal the secrets that the source denies it. The accounts of the target's
+    // own services have their own ACLs for the copies.
+    private IEnumerable<AclBinding> DenialsOfStandbys(AclBinding acl)
+    {
+        var deniesReading = acl is { ResourceType: AclResourceType.Topic, Permission: AclPermission.Deny }
+            && acl.Operation is AclOperation.Read or AclOperation.All;
+        if (!deniesReading || ServiceAccount.All.Any(account => acl.Principal == $"User:{account.User}"))
+            return [];
+        var literal = acl with { PatternType = AclPatternType.Literal, Operation = AclOperation.Read };
+        return Standbys.Where(standby => Covered(acl, [standby.SourceTopic]).Any())
+            .Select(standby => literal with { ResourceName = standby.Name });
     }
 
     private IEnumerable<AclBinding> CopiesOfTopicAcl(AclBinding acl)

@@ -68,9 +68,14 @@ internal sealed class AccessSync(LinkState state, LinkReporter reporter)
     {
         var listed = await state.Source.ListTopicsAsync(false, cancellation);
         var catalog = await ServiceCatalog.ReadAsync(state.Source, listed, cancellation);
-        var selected = listed.Select(topic => topic.Name).Where(name => state.Settings.IncludesTopic(name, catalog));
+        var source = new SourceTopics(state.Settings, listed, catalog);
+        var selected = listed.Select(topic => topic.Name).Where(source.IsSelected);
         var mirrored = selected.Union(state.Mirrors.Select(topic => topic.Name));
-        return new(mirrored, state.OtherTopics, state.Settings.SelectsFutureTopic);
+        var standbys = state.Settings.Services.SelectMany(service => source.StandbysOf(service).Keys);
+        return new(mirrored, state.OtherTopics, state.Settings.SelectsFutureTopic)
+        {
+            Standbys = [.. standbys.Union(state.Standbys)],
+        };
     }
 
     private async Task SyncAclsAsync(List<string> problems, CancellationToken cancellation)

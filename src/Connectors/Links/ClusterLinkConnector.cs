@@ -65,6 +65,10 @@ public sealed partial class ClusterLinkConnector : SourceConnector
         "Whether the registry's keys for field-level encryption are copied. The CLI and the dashboard set it to true "
         + "for a new link. While it is not set, the link reports such keys.", false);
 
+    internal static readonly ConfigKey<IReadOnlyList<string>> Services = ConfigKey.List(LinkCreation.ServicesConfig,
+        $"The services that move with the topics: {LinkSettings.ServiceNames}. For a new link, the CLI and the "
+        + "dashboard set all of them, or only queues if the link selects topics.");
+
     internal static readonly ConfigKey<int> SchemaIdGap = ConfigKey.Int32("schema.id.gap",
         "The least number of the source's next schema ids that the target's registry skips. With 0, the registries "
         + "can assign one id to different schemas, and the link copies records nevertheless.",

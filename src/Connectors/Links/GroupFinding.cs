@@ -42,6 +42,10 @@ internal sealed record GroupFinding(string Description, string? Remedy = null)
         $"The share group {group} has lag, so it can receive acknowledged records again in the target.",
         "Let it consume all records in the source.");
 
+    public static GroupFinding WaitsForQueues(string group) => new(
+        $"The offsets of the share group {group} are not copied, because they must not be newer than the queues.",
+        "'platform links describe' shows why the queues are not copied.");
+
     private static string DescribeDeletion(ListedGroup group, string topic) => "delete the target's offsets with "
         + $"'platform {(group.IsShareGroup ? "share-groups" : "groups")} delete-offsets' and --topic {topic}.";
 }

@@ -23,7 +23,8 @@ internal sealed class GroupRound(LinkState state, List<LinkedTopic> topics, Hash
     private readonly ConcurrentDictionary<(LinkedTopic Topic, GroupFinding Finding), bool> _findings = new();
     private readonly ConcurrentDictionary<string, KafkaException> _failures = new();
 
-    public async Task RunAsync(IEnumerable<ListedGroup> groups, LinkReporter reporter, CancellationToken cancellation)
+    public async Task RunAsync(
+        IEnumerable<ListedGroup> groups, LinkReporter reporter, ServiceSync services, CancellationToken cancellation)
     {
         foreach (var topic in topics)
             topic.SourceCommits.StartRound();
@@ -51,7 +52,14 @@ internal sealed class GroupRound(LinkState state, List<LinkedTopic> topics, Hash
         // After a crash, the next task must recognize these offsets, or it could not follow a reset in the source.
         if (!_commits.IsEmpty)
             await reporter.ReportAsync(cancellation);
-        await Parallel.ForEachAsync(_commits, limit, CommitAsync);
+        var commits = _commits.ToList();
+        if (commits.Exists(commit => commit.Group.IsShareGroup) && !await services.TrySyncQueuesAsync(cancellation))
+        {
+            foreach (var commit in commits.Where(commit => commit.Group.IsShareGroup))
+                NoteAll(commit.Changes, GroupFinding.WaitsForQueues(commit.Group.Id));
+            commits.RemoveAll(commit => commit.Group.IsShareGroup);
+        }
+        await Parallel.ForEachAsync(commits, limit, CommitAsync);
         PublishFindings();
         if (!_failures.IsEmpty)
             throw _failures.MinBy(failure => failure.Key, StringComparer.Ordinal).Value;

@@ -5,7 +5,7 @@ using Platform.Operations.Copying;
 namespace Platform.Connectors.Links;
 
 /// <summary>Copies the committed offsets of consumer groups and the start offsets of share groups.</summary>
-internal sealed class GroupSync(LinkState state, LinkReporter reporter)
+internal sealed class GroupSync(LinkState state, LinkReporter reporter, ServiceSync services)
 {
     /// <summary>A denied check appears in the source's audit log, so it is rare.</summary>
     private const int AccessCheckMs = 60_000;
@@ -37,10 +37,12 @@ internal sealed class GroupSync(LinkState state, LinkReporter reporter)
             var targets = await ListAsync(state.Target, isFinal, cancellation);
             // A group that was deleted in the source still has its copied offsets.
             var deleted = targets.Where(
-                group => !names.Contains(group.Id) && topics.Exists(topic => topic.CopiedOffsets.Knows(group.Id)));
+                group => !names.Contains(group.Id) && topics.Exists(topic => topic.CopiedOffsets.Knows(group.Id)))
+                .ToList();
+            await DeleteGroupsOfQueriesAsync(deleted, cancellation);
             var included = groups.Concat(deleted).Where(group => state.Settings.IncludesGroup(group.Id));
             var moved = targets.Where(group => group.HasMembers).Select(group => group.Id).ToHashSet();
-            await new GroupRound(state, topics, moved, isFinal).RunAsync(included, reporter, cancellation);
+            await new GroupRound(state, topics, moved, isFinal).RunAsync(included, reporter, services, cancellation);
             if (hidden is not null)
                 topics.ForEach(topic => topic.GroupFindings = [hidden, .. topic.GroupFindings]);
         }
@@ -48,6 +50,16 @@ internal sealed class GroupSync(LinkState state, LinkReporter reporter)
         {
             _turn.Release();
         }
+    }
+
+    // TERMINATE and REBUILD delete the group of a query, and its copy would then block a promotion.
+    private async Task DeleteGroupsOfQueriesAsync(List<ListedGroup> deleted, CancellationToken cancellation)
+    {
+        var ofQueries = deleted.Select(group => group.Id).Where(state.SourceTopics.BelongsToQuery).ToList();
+        if (ofQueries.Count == 0)
+            return;
+        foreach (var result in await state.Target.DeleteGroupsAsync(ofQueries, cancellation))
+            deleted.RemoveAll(group => group.Id == result.Item && result.Error == ErrorCode.None);
     }
 
     /// <summary>Returns a finding if a final round may miss groups of the source.</summary>

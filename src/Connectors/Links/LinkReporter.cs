@@ -12,9 +12,6 @@ internal sealed class LinkReporter(LinkState state) : IAsyncDisposable
     /// <summary>How often a topic is reported if nothing but the time has changed.</summary>
     private const int IdleIntervalMs = 60_000;
 
-    /// <summary>A partition that has lagged for longer is reported as soon as it has caught up.</summary>
-    private const int UpToDateMs = 5000;
-
     /// <summary>A shorter problem can be the restart of a broker or a registry.</summary>
     private const int LastingMs = 30_000;
 
@@ -23,6 +20,9 @@ internal sealed class LinkReporter(LinkState state) : IAsyncDisposable
     /// <summary>The digests of the copied ACLs and quotas, which are otherwise written only when they change.</summary>
     private readonly Dictionary<string, LinkReport> _digests = new(
         state.EarlierReports.Where(one => one.Value.Copied is not null && state.Settings.Context.TaskId == 0));
+
+    private readonly LinkMetrics _metrics =
+        new(state.Settings.Link, state.Settings.Context.TaskId, state.Settings.Context.Time);
 
     private readonly SemaphoreSlim _reporting = new(1);
     private readonly SemaphoreSlim _writingDigests = new(1);
@@ -60,6 +60,7 @@ internal sealed class LinkReporter(LinkState state) : IAsyncDisposable
 
     public ValueTask DisposeAsync()
     {
+        _metrics.Dispose();
         _reporting.Dispose();
         _writingDigests.Dispose();
         return _producer.DisposeAsync();
@@ -85,18 +86,24 @@ internal sealed class LinkReporter(LinkState state) : IAsyncDisposable
         if (_written.ContainsKey(LinkReports.TaskPrefix + state.Tasks))
             due[LinkReports.TaskPrefix + state.Tasks] = null;
         var latest = new Dictionary<string, LinkReport>();
+        var statuses = new List<MirrorStatus>();
         foreach (var topic in state.Topics.Values.Where(topic => topic.Partitions.Count > 0))
         {
             var report = topic.ToReport(nowMs);
+            long[] ends = [.. topic.Partitions.Select(partition => partition.TargetEnd)];
+            statuses.Add(new(topic.Target, ends, report, nowMs) { TaskSeenMs = nowMs });
             if (!isNewTopic && _written.TryGetValue(topic.Name, out var written) && !IsNews(report, written))
                 report = written;
             else
                 due[topic.Name] = report;
             latest[topic.Name] = report;
         }
+        var taskReport = TaskReport(nowMs, problems);
+        _metrics.Mirrors = statuses;
+        _metrics.Problems = taskReport.LastingWarnings!.Count;
         await Task.WhenAll(due.Select(one => WriteAsync(one.Key, one.Value, cancellation)));
         // The task's report comes last, so its time also holds for the reports of its topics.
-        await WriteAsync(LinkReports.TaskPrefix + settings.Context.TaskId, TaskReport(nowMs, problems), cancellation);
+        await WriteAsync(LinkReports.TaskPrefix + settings.Context.TaskId, taskReport, cancellation);
         _written = latest;
         _topicId = topicId;
     }
@@ -151,7 +158,10 @@ internal sealed class LinkReporter(LinkState state) : IAsyncDisposable
         return !ProgressOf(report).SequenceEqual(ProgressOf(written));
     }
 
-    private static IEnumerable<(long SourceEnd, bool IsUpToDate)> ProgressOf(LinkReport report) =>
-        (report.Partitions ?? []).Select(
-            partition => (partition.SourceEnd, report.UpdatedMs - partition.CaughtUpMs <= UpToDateMs));
+    // After a failover, only a report that shows an idle source lets a query continue without a rebuild.
+    private static IEnumerable<(long SourceEnd, bool IsUpToDate, bool IsIdle)> ProgressOf(LinkReport report) =>
+        (report.Partitions ?? []).Select(partition => (
+            partition.SourceEnd,
+            report.UpdatedMs - partition.CaughtUpMs <= LinkReports.UpToDateMs,
+            partition.CaughtUpMs - report.ChangedMs >= Promotion.QuietMs));
 }

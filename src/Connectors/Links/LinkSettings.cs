@@ -4,6 +4,7 @@ using Platform.Client.Admin;
 using Platform.Client.Metadata;
 using Platform.Connectors.Mirror;
 using Platform.Connectors.Registry;
+using Platform.Operations.Admin;
 using Platform.Operations.Copying;
 using Platform.Operations.Services;
 using Platform.Serialization.Registry;
@@ -13,6 +14,10 @@ namespace Platform.Connectors.Links;
 /// <summary>The clients and filters of a link.</summary>
 internal sealed class LinkSettings
 {
+    public const string NoServices = "none";
+
+    public static readonly string ServiceNames = $"{string.Join(", ", LinkCreation.AllServices)}, or {NoServices}";
+
     /// <summary>Short, so that an outage soon appears in the link's reports.</summary>
     private const int ApiTimeoutMs = 10_000;
 
@@ -28,6 +33,11 @@ internal sealed class LinkSettings
         _excludedTopics = Config.Get(ClusterLinkConnector.ExcludedTopics);
         _excludedGroups = Config.Get(ClusterLinkConnector.ExcludedGroups);
         ExcludedConfigs = Config.Get(ClusterLinkConnector.ExcludedConfigs);
+        var services = Config.Get(ClusterLinkConnector.Services);
+        if (services.Except([.. LinkCreation.AllServices, NoServices]).FirstOrDefault() is { } unknown)
+            throw ClusterLinkConnector.Services.Invalid(unknown, $"Use {ServiceNames}");
+        Services = [.. LinkedService.All.Where(service => services.Contains(service.Name))];
+        CopiesRegistryConfigs = services.Contains(LinkCreation.RegistryService);
         Config.Get(ClusterLinkConnector.SourceServers);
         var source = MskIam.IsUsedBy(Config) ? MskIam.ClientOptions(context) : SourceOptions(context);
         Source = source with { DefaultApiTimeoutMs = ApiTimeoutMs };
@@ -55,6 +65,13 @@ internal sealed class LinkSettings
 
     public IReadOnlyList<string> ExcludedConfigs { get; }
 
+    public IReadOnlyList<LinkedService> Services { get; }
+
+    public bool CopiesRegistryConfigs { get; }
+
+    /// <summary>Whether the link copies all topics, and its config does not say which services move with them.</summary>
+    public bool PredatesServices => _topics.Contains("*") && !Config.IsSet(ClusterLinkConnector.Services);
+
     /// <summary>0 if the link reserves no schema ids.</summary>
     public int SchemaIdGap => Registries is null ? 0 : Config.Get(ClusterLinkConnector.SchemaIdGap);
 
@@ -75,9 +92,10 @@ internal sealed class LinkSettings
 
     public bool IncludesTopic(string topic, ServiceCatalog source) => Selects(_topics, _excludedTopics, topic, source);
 
+    public bool ExcludesTopic(string topic) => _excludedTopics.Any(pattern => Matches(pattern, topic));
+
     /// <summary>Whether a link of all topics would mirror a new one whose name is, or starts with, this text.</summary>
-    public bool SelectsFutureTopic(string name) =>
-        _topics.Contains("*") && !_excludedTopics.Any(pattern => Matches(pattern, name));
+    public bool SelectsFutureTopic(string name) => _topics.Contains("*") && !ExcludesTopic(name);
 
     /// <summary>Why the link must not copy this cluster; null if it may.</summary>
     public string? ProblemOfSource(ClusterMetadata source, ClusterMetadata target)

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using Platform.Client.Admin;
 using Platform.Operations.Copying;
+using Platform.Operations.Services;
 
 namespace Platform.Connectors.Links;
 
@@ -39,6 +40,12 @@ internal sealed class LinkState(LinkSettings settings) : IAsyncDisposable
 
     /// <summary>The target's topics that are not among <see cref="Mirrors"/>.</summary>
     public IReadOnlyCollection<string> OtherTopics { get; set; } = [];
+
+    /// <summary>The link's copies of service topics, which are among <see cref="OtherTopics"/>.</summary>
+    public IReadOnlyList<StandbyTopic> Standbys { get; set; } = [];
+
+    /// <summary>The source's topics at the last refresh.</summary>
+    public SourceTopics SourceTopics { get; set; } = new(settings, [], ServiceCatalog.Defaults);
 
     /// <summary>The selected topics of this task that it has failed to create.</summary>
     public int UncopiedTopics { get; set; }

@@ -15,6 +15,7 @@ internal sealed class LinkSurvey(LinkSettings settings, AdminClient source, Admi
     private const int MaxNames = 10;
 
     private List<string> _otherTopics = [];
+    private bool _copiesQueues;
 
     public List<string> Topics { get; } = [];
 
@@ -52,8 +53,12 @@ internal sealed class LinkSurvey(LinkSettings settings, AdminClient source, Admi
         var targets = await target.ListTopicsAsync(false, cancellation);
         var existing = (await MirrorTopic.ReadAsync(target, targets, cancellation)).ToDictionary(topic => topic.Name);
         var catalog = await ServiceCatalog.ReadAsync(source, listed, cancellation);
-        var chosen = listed.Where(topic => settings.IncludesTopic(topic.Name, catalog)).ToList();
-        Add("topic", "These topics are not selected", listed.Except(chosen).Select(topic => topic.Name));
+        var selection = new SourceTopics(settings, listed, catalog);
+        var chosen = listed.Where(topic => selection.IsSelected(topic.Name)).ToList();
+        var others = listed.Except(chosen).Select(topic => topic.Name)
+            .ToLookup(topic => settings.Services.Contains(LinkedService.Of(catalog.KindOf(topic))));
+        Add("topic", "These topics are not selected", others[false]);
+        await CheckServicesAsync([.. others[true]], catalog, cancellation);
         var patterns = settings.Config.Get(ClusterLinkConnector.Topics);
         Add("topic", "These patterns match no topic that the link may describe",
             patterns.Where(pattern => !listed.Any(topic => LinkSettings.Matches(pattern, topic.Name))));
@@ -79,6 +84,21 @@ internal sealed class LinkSurvey(LinkSettings settings, AdminClient source, Admi
         }
         _otherTopics = [.. targets.Select(topic => topic.Name).Except(Topics)];
         await CheckTopicConfigsAsync(described.FindAll(topic => Topics.Contains(topic.Name)), cancellation);
+    }
+
+    private async Task CheckServicesAsync(List<string> topics, ServiceCatalog catalog, CancellationToken cancellation)
+    {
+        _copiesQueues = topics.Exists(topic => catalog.KindOf(topic) == TopicKinds.Queues);
+        // A broker does not list a topic without an ACL, and denies its name whether or not it exists.
+        var unlisted = settings.Services.Select(service => service.Definitions)
+            .Where(kind => !topics.Exists(topic => catalog.KindOf(topic) == kind))
+            .Select(kind => kind.NameFor(ServiceAccount.DefaultServiceId)).ToList();
+        var described = unlisted.Count == 0 ? [] : await source.DescribeTopicsAsync(unlisted, cancellation);
+        Add("service", "If the source has these topics of services, allow Read on them",
+            described.Where(topic => topic.Error == ErrorCode.TopicAuthorizationFailed).Select(topic => topic.Name));
+        var operations = await source.AuthorizedOperationsAsync(topics, cancellation);
+        Add("permission", "Allow Read on these topics of services",
+            operations.Where(one => !one.Value.Contains(AclOperation.Read)).Select(one => one.Key));
     }
 
     private async Task CheckTopicConfigsAsync(List<MirrorTopic> topics, CancellationToken cancellation)
@@ -127,7 +147,7 @@ internal sealed class LinkSurvey(LinkSettings settings, AdminClient source, Admi
         Add("permission", "Allow Describe on these groups, or exclude them",
             await GroupAccess.DeniedAsync(source, included, cancellation));
         Add("group", "Group configs, such as share.isolation.level, are not copied. Check those of these share groups",
-            groups.Where(group => group.IsShareGroup).Select(group => group.Id));
+            groups.Where(group => group.IsShareGroup && !_copiesQueues).Select(group => group.Id));
         var syncs = settings.Config.Get(ClusterLinkConnector.SyncsOffsets);
         Add("group", "The offsets of these groups are excluded",
             groups.Select(group => group.Id).Where(group => !syncs || !settings.IncludesGroup(group)));
@@ -164,6 +184,7 @@ internal sealed class LinkSurvey(LinkSettings settings, AdminClient source, Admi
         using var schemas = new SchemaSync(from, to, settings.SchemaIdGap, settings.OwnerIn(target))
         {
             Keys = new KeySync(settings.Config, source),
+            CopiesConfigs = settings.CopiesRegistryConfigs,
         };
         try
         {
@@ -172,7 +193,7 @@ internal sealed class LinkSurvey(LinkSettings settings, AdminClient source, Admi
             var problems = result.Conflicts.Union(result.Collisions).Concat(result.Divergences).ToList();
             if (result.Collisions.Count > 0 && settings.SchemaIdGap > 0)
                 problems.Add(LinkRules.CollisionAdvice);
-            if (await schemas.FindOtherCompatibilityAsync(cancellation) is { } level)
+            if (!schemas.CopiesConfigs && await schemas.FindOtherCompatibilityAsync(cancellation) is { } level)
                 problems.Add($"The registry's global config is not copied. The source's compatibility is {level}.");
             Omissions.AddRange(problems.Select(problem => new Omission("schema", problem)));
         }

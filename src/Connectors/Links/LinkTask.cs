@@ -28,6 +28,7 @@ internal sealed class LinkTask(PluginContext context) : SourceTask
     private readonly HashSet<int> _copiedBrokers = [];
     private LinkReporter? _reporter;
     private SchemaSync? _schemas;
+    private ServiceSync? _services;
     private long _lastPollMs;
     private bool _hasSyncs;
 
@@ -53,18 +54,22 @@ internal sealed class LinkTask(PluginContext context) : SourceTask
             _schemas = new SchemaSync(source, target, settings.SchemaIdGap, settings.OwnerIn(_state.Target))
             {
                 Keys = context.TaskId == 0 ? new KeySync(settings.Config, _state.Source) : null,
+                CopiesConfigs = context.TaskId == 0 && settings.CopiesRegistryConfigs,
             };
         }
         var schemaLoop = _schemas is null ? null : new SchemaLoop(_state, _schemas);
-        var groups = new GroupSync(_state, _reporter);
+        var services = _services = new ServiceSync(_state);
+        var groups = new GroupSync(_state, _reporter, services);
         var access = context.TaskId == 0 ? new AccessSync(_state, _reporter) : null;
-        var refresh = new TopicRefresh(_state, new Promotion(_state, groups, _schemas, access));
+        var refresh = new TopicRefresh(_state, new Promotion(_state, groups, _schemas, access, services));
         Start("topics", RefreshIntervalMs, async token =>
         {
             await refresh.RunAsync(token);
             StartCopiers();
-            StartSyncs(groups, access, schemaLoop);
+            StartSyncs(groups, access, schemaLoop, services);
         });
+        if (context.TaskId == 0)
+            Start("handovers", RefreshIntervalMs, services.HandOverAsync);
         Start("reports", ReportIntervalMs, _reporter.ReportAsync);
     }
 
@@ -84,6 +89,8 @@ internal sealed class LinkTask(PluginContext context) : SourceTask
         while (_loops.TryTake(out var loop))
             await Background.WhenEnded(loop);
         _schemas?.Dispose();
+        if (_services is not null)
+            await _services.DisposeAsync();
         if (_reporter is not null)
             await _reporter.DisposeAsync();
         await _state.DisposeAsync();
@@ -91,7 +98,7 @@ internal sealed class LinkTask(PluginContext context) : SourceTask
     }
 
     // Only a refresh shows that the source is the right cluster, and whether the link has stopped.
-    private void StartSyncs(GroupSync groups, AccessSync? access, SchemaLoop? schemas)
+    private void StartSyncs(GroupSync groups, AccessSync? access, SchemaLoop? schemas, ServiceSync services)
     {
         if (_hasSyncs)
             return;
@@ -102,6 +109,8 @@ internal sealed class LinkTask(PluginContext context) : SourceTask
             Start("ACLs and quotas", intervalMs, access.RunAsync);
         if (schemas is not null)
             Start("schemas", intervalMs, schemas.RunAsync);
+        if (context.TaskId == 0)
+            Start("services", intervalMs, services.RunAsync);
     }
 
     private void StartCopiers()

@@ -11,6 +11,9 @@ internal sealed class LinkedTopic(MirrorTopic target, LinkReport? earlier)
     private volatile bool _isCopying;
     private string? _failure;
 
+    /// <summary>The source's end offsets in the last report, and when a report first had them.</summary>
+    private (long[] Offsets, long SinceMs) _reportedEnds = ([], 0);
+
     public string Name { get; } = target.Name;
 
     public MirrorTopic Target { get; set; } = target;
@@ -65,10 +68,23 @@ internal sealed class LinkedTopic(MirrorTopic target, LinkReport? earlier)
         Partitions = [.. Partitions, .. added];
     }
 
-    public LinkReport ToReport(long nowMs) => new(nowMs)
+    /// <summary>Only one caller at a time may ask for a report.</summary>
+    public LinkReport ToReport(long nowMs)
+    {
+        PartitionReport[] partitions = [.. Partitions.Select(one => one.Report with { SourceStart = one.SourceStart })];
+        var ends = Array.ConvertAll(partitions, partition => partition.SourceEnd);
+        if (!ends.SequenceEqual(_reportedEnds.Offsets))
+        {
+            var isAsBefore = _reportedEnds.Offsets.Length == 0
+                && earlier?.Partitions?.Select(partition => partition.SourceEnd).SequenceEqual(ends) == true;
+            _reportedEnds = (ends, isAsBefore ? earlier!.ChangedMs ?? nowMs : nowMs);
+        }
+        return StateReport(nowMs) with { Partitions = partitions, ChangedMs = _reportedEnds.SinceMs };
+    }
+
+    private LinkReport StateReport(long nowMs) => new(nowMs)
     {
         TopicId = Target.Metadata.Id.ToString(),
-        Partitions = [.. Partitions.Select(one => one.Report with { SourceStart = one.SourceStart })],
         Groups = Target.IsStopped ? null : CopiedOffsets.Digests,
         Problem = Target.IsStopped
             ? null

@@ -10,7 +10,8 @@ namespace Platform.Connectors.Links;
 /// Applications use several topics, so all requested topics become writable together: each task finishes its own, and
 /// the first task stops them all.
 /// </summary>
-internal sealed class Promotion(LinkState state, GroupSync groups, SchemaSync? schemas, AccessSync? access)
+internal sealed class Promotion(
+    LinkState state, GroupSync groups, SchemaSync? schemas, AccessSync? access, ServiceSync services)
 {
     /// <summary>A source topic without a new record for this long has no producer any more.</summary>
     public const int QuietMs = 3000;
@@ -94,7 +95,8 @@ internal sealed class Promotion(LinkState state, GroupSync groups, SchemaSync? s
             await access.RunAsync(cancellation);
         if (topics.Count > 0)
             await groups.SyncAsync(topics, isFinal: true, cancellation);
-        return DescribeInexactGroups(topics);
+        var isLast = state.Settings.Context.TaskId == 0 && state.Mirrors.All(one => one.IsStopped || one.IsPromoting);
+        return DescribeInexactGroups(topics) ?? (isLast ? await services.FinishAsync(cancellation) : null);
     }
 
     private async Task DecideAsync(List<MirrorTopic> requested, List<LinkedTopic> own, CancellationToken cancellation)

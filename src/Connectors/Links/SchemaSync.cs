@@ -1,6 +1,7 @@
 using System.Security.Cryptography;
 using System.Text;
 using System.Text.Json.Nodes;
+using Platform.Operations.Services;
 using Platform.Serialization.Registry;
 using Platform.Serialization.Schemas;
 
@@ -28,7 +29,6 @@ internal sealed class SchemaSync(
     SchemaRegistryOptions sourceOptions, SchemaRegistryOptions targetOptions, int idGap, string owner) : IDisposable
 {
     private const int MarkBytes = sizeof(uint);
-    private const string CompatibilityField = "compatibilityLevel";
 
     /// <summary>Leaves the target room for its own schemas.</summary>
     private const int MaxReservedId = 2_000_000_000;
@@ -58,6 +58,9 @@ internal sealed class SchemaSync(
 
     /// <summary>Copies the encryption keys together with the schemas.</summary>
     public KeySync? Keys { get; init; }
+
+    /// <summary>Whether it copies the global config, and more of a subject's config than its compatibility.</summary>
+    public bool CopiesConfigs { get; init; }
 
     /// <summary>Returns the comparison before the run. Its conflicts include the imports that have failed.</summary>
     /// <exception cref="RegistryException">A registry is unavailable, or denies the listing.</exception>
@@ -116,7 +119,7 @@ internal sealed class SchemaSync(
         return result;
     }
 
-    /// <summary>Adds the withdrawn versions and the encryption keys to a comparison.</summary>
+    /// <summary>Adds the withdrawn versions, the encryption keys and the global config to a comparison.</summary>
     public async Task CompleteAsync(SchemaComparison result, bool isDryRun, CancellationToken cancellation)
     {
         if (_isShared)
@@ -124,7 +127,13 @@ internal sealed class SchemaSync(
         if (Keys is not null)
             await Keys.RunAsync(_source, _keyTarget, result, isDryRun, cancellation);
         var existing = await _target.ListLatestAsync(cancellation);
-        result.AddWithdrawn(await _source.ListLatestAsync(cancellation), existing);
+        var wanted = await _source.ListLatestAsync(cancellation);
+        result.AddWithdrawn(wanted, existing);
+        if (!CopiesConfigs)
+            return;
+        var hasOwnSubjects = existing.Keys.Except(wanted.Keys).Any(subject => !ServiceCatalog.IsReserved(subject));
+        if (await RegistryConfigs.CopyGlobalAsync(_source, _target, hasOwnSubjects, isDryRun, cancellation) is { } left)
+            result.Divergences.Add(left);
     }
 
     /// <summary>Returns the source's global compatibility level if the target has another one.</summary>
@@ -132,8 +141,8 @@ internal sealed class SchemaSync(
     {
         var source = await _source.SendAsync(HttpMethod.Get, "config", null, cancellation);
         var target = await _target.SendAsync(HttpMethod.Get, "config", null, cancellation);
-        var level = (string?)source?[CompatibilityField];
-        return level == (string?)target?[CompatibilityField] ? null : level;
+        var level = (string?)source?[RegistryConfigs.CompatibilityField];
+        return level == (string?)target?[RegistryConfigs.CompatibilityField] ? null : level;
     }
 
     public void Dispose()
@@ -263,10 +272,10 @@ internal sealed class SchemaSync(
                 await _target.SendAsync(HttpMethod.Delete, $"{path}/{version.Number}", null, cancellation);
         }
         var config = await _source.SendAsync(HttpMethod.Get, $"config/{name}", null, cancellation);
-        if (config?[CompatibilityField] is not { } level)
-            return;
-        var change = new JsonObject { ["compatibility"] = level.DeepClone() };
-        await _target.SendAsync(HttpMethod.Put, $"config/{name}", change, cancellation);
+        if (!CopiesConfigs && config?[RegistryConfigs.CompatibilityField] is var level)
+            config = level is null ? null : new JsonObject { [RegistryConfigs.CompatibilityField] = level.DeepClone() };
+        if (config is JsonObject { Count: > 0 } fields)
+            await _target.SendAsync(HttpMethod.Put, $"config/{name}", RegistryConfigs.RequestOf(fields), cancellation);
     }
 
     private async Task CleanUpAsync(CancellationToken cancellation)

@@ -25,6 +25,7 @@ internal sealed class TopicRefresh(LinkState state, Promotion promotion)
         var targets = await ReadTargetsAsync(cancellation);
         Dictionary<string, MirrorTopic> sources;
         List<TopicMetadata> listed;
+        SourceTopics current;
         try
         {
             var all = await state.Source.ListTopicsAsync(false, cancellation);
@@ -34,7 +35,8 @@ internal sealed class TopicRefresh(LinkState state, Promotion promotion)
             state.Problems["catalog"] = _catalog.IsUnknown
                 ? [$"The link adds no topics until it can read {TopicKinds.Catalog.DefaultName}: {_catalog.Failure}"]
                 : [];
-            listed = [.. all.Where(one => IsWanted(one.Name, targets.ContainsKey(one.Name)))];
+            current = new SourceTopics(Settings, all, _catalog.Current);
+            listed = [.. all.Where(one => IsWanted(one.Name, current, targets.ContainsKey(one.Name)))];
             sources = (await MirrorTopic.ReadAsync(state.Source, listed, cancellation)).ToDictionary(one => one.Name);
         }
         catch (KafkaException error)
@@ -45,6 +47,7 @@ internal sealed class TopicRefresh(LinkState state, Promotion promotion)
         }
         if (Settings.ProblemOfSource(state.Source.Cluster.Metadata, state.Target.Cluster.Metadata) is { } wrong)
             throw new ConnectException(wrong);
+        state.SourceTopics = current;
 
         var problems = listed.Where(topic => !sources.ContainsKey(topic.Name) && !state.Topics.ContainsKey(topic.Name))
             .Select(topic => $"The topic {topic.Name} is not copied. Allow DescribeConfigs on it in the source.")
@@ -85,8 +88,8 @@ internal sealed class TopicRefresh(LinkState state, Promotion promotion)
     }
 
     // Without the catalog, * could select a service's topic with passwords, and its mirror would stay.
-    private bool IsWanted(string topic, bool hasMirror) => state.Topics.ContainsKey(topic)
-        || (state.Owns(topic) && Settings.IncludesTopic(topic, _catalog.Current) && (hasMirror || !_catalog.IsUnknown));
+    private bool IsWanted(string topic, SourceTopics source, bool hasMirror) => state.Topics.ContainsKey(topic)
+        || (state.Owns(topic) && source.IsSelected(topic) && (hasMirror || !_catalog.IsUnknown));
 
     private async Task<Dictionary<string, MirrorTopic>> ReadTargetsAsync(CancellationToken cancellation)
     {
@@ -95,6 +98,8 @@ internal sealed class TopicRefresh(LinkState state, Promotion promotion)
         var mirrors = targets.FindAll(topic => topic.Link == Settings.Link);
         state.OtherTopics = [.. listed.Select(topic => topic.Name).Except(mirrors.Select(topic => topic.Name))];
         state.Mirrors = mirrors;
+        var standbys = targets.Select(StandbyTopic.Of).OfType<StandbyTopic>();
+        state.Standbys = [.. standbys.Where(standby => standby.Link == Settings.Link)];
         // Deleting the stopped topics, or the link, does not let the source change the target again.
         if (mirrors.Count > 0)
             _hasStopped = mirrors.TrueForAll(topic => topic.IsStopped);

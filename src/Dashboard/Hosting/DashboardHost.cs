@@ -191,6 +191,7 @@ public static class DashboardHost
         services.AddSingleton<ConsoleTopic>();
         services.AddHistory();
         services.AddHostedService(provider => provider.GetRequiredService<ConsoleTopic>());
+        services.AddHostedService<SettingImport>();
         services.AddSingleton<MuteBook>();
         services.AddSingleton<LagThresholds>();
         services.AddSingleton<AuditLog>();

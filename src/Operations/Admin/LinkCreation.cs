@@ -1,4 +1,5 @@
 using Platform.Client.Configuration;
+using Platform.Operations.Services;
 
 namespace Platform.Operations.Admin;
 
@@ -15,7 +16,15 @@ internal sealed record LinkCreation(string Name, string Source)
     public const string SourceRegistryConfig = "source.schema.registry.url";
     public const string TargetRegistryConfig = "target.schema.registry.url";
     public const string KeySyncConfig = "encryption.key.sync.enable";
+    public const string ServicesConfig = "services";
     public const string ReverseConfig = "reverse";
+
+    /// <summary>The registry's configs move through its HTTP API, together with the schemas.</summary>
+    public const string RegistryService = "registry";
+
+    /// <summary>The values of <see cref="ServicesConfig"/>.</summary>
+    public static readonly IReadOnlyList<string> AllServices =
+        [.. LinkedService.All.Select(service => service.Name), RegistryService];
 
     /// <summary>The client properties of the source and of its schema registry.</summary>
     public IEnumerable<KeyValuePair<string, string>> SourceProperties { get; init; } = [];
@@ -52,6 +61,9 @@ internal sealed record LinkCreation(string Name, string Source)
         // The connector's default is false, so that an upgrade does not make an existing link copy secrets.
         if (config.ContainsKey(SourceRegistryConfig))
             config.TryAdd(KeySyncConfig, "true");
+        // Only a queue belongs to its topic. The other services can use any topic of the source.
+        var copiesAll = config.GetValueOrDefault(TopicsConfig, "*") == "*" && !config.ContainsKey(ExcludedConfig);
+        config.TryAdd(ServicesConfig, copiesAll ? string.Join(',', AllServices) : LinkedService.Queues.Name);
         var needsRegistry = config.ContainsKey(SourceRegistryConfig) && !config.ContainsKey(TargetRegistryConfig);
         if (needsRegistry && targetRegistry() is { } url)
             config[TargetRegistryConfig] = url;

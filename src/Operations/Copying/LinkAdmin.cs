@@ -2,6 +2,7 @@ using System.Text;
 using Platform.Client.Metadata;
 using Platform.Client.Network;
 using Platform.Client.Producing;
+using Platform.Operations.Services;
 using Platform.Protocol.Messages;
 
 namespace Platform.Operations.Copying;
@@ -26,6 +27,37 @@ internal sealed record LinkStatus(string Name, IReadOnlyList<MirrorStatus> Mirro
 
     /// <summary>Whether the target's registry skips the ids of the schemas that it may lack.</summary>
     public bool HasSeparateSchemaIds { get; init; }
+
+    /// <summary>The copies of the source's service topics.</summary>
+    public IReadOnlyList<(MirrorTopic Topic, StandbyTopic Standby)> Standbys { get; init; } = [];
+
+    /// <summary>Empty until all mirror topics have stopped.</summary>
+    public IReadOnlyList<HandoverStatus> Handovers { get; init; } = [];
+
+    public bool HasStopped => Mirrors.Count > 0 && Mirrors.All(mirror => mirror.Topic.IsStopped);
+
+    /// <summary>Whether the target's services have imported all standby copies.</summary>
+    public bool IsImported => Handovers.Count(handover => handover.IsDone) >= DefinitionCopies.Count();
+
+    /// <summary>What happens, or has happened, to the source's queues, queries, connectors and settings.</summary>
+    public IEnumerable<string> ServiceNotes
+    {
+        get
+        {
+            var waiting = DefinitionCopies
+                .Where(copy => Handovers.All(status => status.Handover.Definitions.Topic != copy.Name))
+                .Select(copy => LinkedService.Of(copy.Kind)!.Name).Distinct().ToList();
+            var notes = Handovers.SelectMany(handover => handover.Describe());
+            if (waiting.Count == 0)
+                return notes;
+            return notes.Append(HasStopped
+                ? $"These services wait for the link's worker to hand them over: {string.Join(", ", waiting)}."
+                : $"These services move when all topics have stopped: {string.Join(", ", waiting)}.");
+        }
+    }
+
+    private IEnumerable<StandbyTopic> DefinitionCopies => Standbys.Select(one => one.Standby)
+        .Where(standby => LinkedService.Of(standby.Kind)!.Definitions == standby.Kind);
 
     /// <summary>Records do not wait for their schemas, so a failover can leave a record without its schema.</summary>
     public string? PossibleSchemaLoss
@@ -57,9 +89,12 @@ internal sealed record LinkStatus(string Name, IReadOnlyList<MirrorStatus> Mirro
             + "To promote the others, select them by name.";
 
     /// <summary>Names the groups of these topics, whose offsets are older than the records. Null without any.</summary>
-    public static string? PossibleRepeats(IEnumerable<MirrorStatus> mirrors)
+    public static string? PossibleRepeats(IReadOnlyList<MirrorStatus> mirrors)
     {
         var groups = mirrors.SelectMany(mirror => mirror.Report?.Groups?.Keys ?? []).Distinct().ToList();
+        // The import reports on each query whose position is copied.
+        groups.RemoveAll(group => GroupKind.QueryOf(group) is not null
+            && mirrors.Any(mirror => mirror.Topic.Name == TopicKinds.TaskPositions.NameFor(group)));
         if (groups.Count == 0)
             return null;
         return $"These groups can read some records again: {string.Join(", ", groups.Order(StringComparer.Ordinal))}. "
@@ -114,12 +149,36 @@ internal sealed class LinkAdmin(AdminClient admin)
         cancellation);
 
     /// <summary>Makes topics writable at once. Their brokers reject the link from then on.</summary>
-    public Task FailOverAsync(IEnumerable<MirrorStatus> mirrors, CancellationToken cancellation) => AlterAsync(
-        mirrors, mirror => MirrorTopic.Stop(MirrorTopic.FailedOver, mirror.EndOffsets, mirror.NowMs), cancellation);
+    public async Task FailOverAsync(IEnumerable<MirrorStatus> mirrors, CancellationToken cancellation)
+    {
+        var selected = mirrors.ToList();
+        await AlterAsync(selected,
+            mirror => MirrorTopic.Stop(MirrorTopic.FailedOver, mirror.EndOffsets, mirror.NowMs), cancellation);
+        try
+        {
+            foreach (var link in selected.Select(mirror => mirror.Topic.Link).Distinct())
+                await HandOverAsync(link, cancellation);
+        }
+        catch (KafkaException)
+        {
+            // The topics are writable. The link's worker hands over too, and its status shows what waits.
+        }
+    }
+
+    /// <summary>Lets the target's services import the standby copies, if all topics of the link have stopped.</summary>
+    public async Task HandOverAsync(string link, CancellationToken cancellation)
+    {
+        if ((await ListAsync(cancellation)).Find(status => status.Name == link) is { } found)
+            await new HandoverLog(admin).HandOverAsync(found, cancellation);
+    }
 
     /// <summary>Removes what remains of a link after its connector. Read-only mirror topics stay as they are.</summary>
     public async Task ForgetAsync(LinkStatus link, CancellationToken cancellation)
     {
+        await new HandoverLog(admin).HandOverAsync(link, cancellation);
+        // The copies have secrets. They stay as long as a failover or an import can need them.
+        if (link.Standbys.Count > 0 && (link.Mirrors.Count == 0 || (link.HasStopped && link.IsImported)))
+            await admin.DeleteTopicsAsync([.. link.Standbys.Select(one => one.Topic.Name)], cancellation);
         // A later link of that name would take the stopped topics for its own, and would never start.
         var stopped = link.Mirrors.Where(mirror => mirror.Topic.IsStopped);
         await AlterAsync(stopped, _ => [AlterConfig.Delete(MirrorTopic.LinkConfig)], cancellation);
@@ -136,7 +195,10 @@ internal sealed class LinkAdmin(AdminClient admin)
     {
         var topics = await MirrorTopic.ReadAsync(admin, listed, cancellation);
         var hidden = await FindHiddenAsync(reports.Keys.Select(key => key.Subject), topics, cancellation);
+        var standbys = topics.Select(topic => (Topic: topic, Standby: StandbyTopic.Of(topic)!))
+            .Where(one => one.Standby is not null).ToLookup(one => one.Standby.Link);
         topics.RemoveAll(topic => topic.Link.Length == 0);
+        var handovers = topics.Exists(topic => topic.IsStopped) ? await TryReadHandoversAsync(cancellation) : [];
         var ends = await ReadEndOffsetsAsync(topics, cancellation);
         var nowMs = admin.Cluster.Options.TimeProvider.GetUtcNow().ToUnixTimeMilliseconds();
         var links = new List<LinkStatus>();
@@ -159,6 +221,8 @@ internal sealed class LinkAdmin(AdminClient admin)
                 problems.Insert(0, "Some mirror topics are left out. Allow Describe and DescribeConfigs on them.");
             links.Add(new LinkStatus(link, mirrors, problems)
             {
+                Standbys = [.. standbys[link]],
+                Handovers = [.. handovers.Where(status => IsCurrent(status.Handover, link, mirrors))],
                 LastingProblems = [.. tasks.SelectMany(task => task.LastingWarnings ?? []).Distinct()],
                 UncopiedTopics = tasks.Sum(task => task.UncopiedTopics ?? 0),
                 SchemasCopiedMs = tasks.Max(task => task.SchemasCopiedMs),
@@ -168,6 +232,24 @@ internal sealed class LinkAdmin(AdminClient admin)
             });
         }
         return [.. links.OrderBy(link => link.Name, StringComparer.Ordinal)];
+    }
+
+    // An earlier link can have had the same name.
+    private static bool IsCurrent(Handover handover, string link, List<MirrorStatus> mirrors) =>
+        handover.Link == link && mirrors.Exists(mirror => mirror.Topic.CreatedMs < handover.TimeMs)
+        && mirrors.TrueForAll(mirror => mirror.Topic.IsStopped);
+
+    private async Task<List<HandoverStatus>> TryReadHandoversAsync(CancellationToken cancellation)
+    {
+        try
+        {
+            return [.. (await new HandoverLog(admin).ReadAsync(cancellation)).Values];
+        }
+        catch (KafkaException)
+        {
+            // A caller whose ACLs are from an earlier release still sees the topics.
+            return [];
+        }
     }
 
     /// <summary>The reported topics that the caller may not read the configs of, unlike deleted ones.</summary>

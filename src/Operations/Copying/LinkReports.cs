@@ -40,6 +40,9 @@ internal sealed record LinkReport(long UpdatedMs)
 
     public IReadOnlyList<PartitionReport>? Partitions { get; init; }
 
+    /// <summary>When the task first saw the source's end offsets of <see cref="Partitions"/>.</summary>
+    public long? ChangedMs { get; init; }
+
     /// <summary>Why the link makes no progress, or why a promotion waits.</summary>
     public string? Problem { get; init; }
 
@@ -72,6 +75,9 @@ internal static class LinkReports
 
     /// <summary>A task reports at least this often.</summary>
     public const int IntervalMs = 2000;
+
+    /// <summary>A topic is reported again as soon as one of its partitions has lagged for longer.</summary>
+    public const int UpToDateMs = 5000;
 
     /// <summary>A write to a deleted topic must fail before readers take its task for dead.</summary>
     private const int WriteTimeoutMs = 10_000;

@@ -131,6 +131,23 @@ internal sealed record MirrorStatus(MirrorTopic Topic, IReadOnlyList<long> EndOf
     public long? LagMs =>
         Lag == 0 && State is MirrorState.Active or MirrorState.PendingStopped ? 0 : NowMs - CaughtUpMs;
 
+    /// <summary>When the source is known to have ended where this stopped topic ends; null if never.</summary>
+    public IdlePeriod? IdlePeriod
+    {
+        get
+        {
+            if (Topic.Stopped == MirrorTopic.Promoted)
+                return Copying.IdlePeriod.Always;
+            if (Report is not { ChangedMs: { } changedMs, Partitions: { } partitions } || CaughtUpMs is not { } untilMs)
+                return null;
+            if (!partitions.Select(partition => partition.SourceEnd).SequenceEqual(EndOffsets))
+                return null;
+            if (Report.UpdatedMs - untilMs <= LinkReports.UpToDateMs)
+                untilMs = Math.Max(untilMs, TaskSeenMs - LinkReports.UpToDateMs);
+            return new(changedMs, untilMs);
+        }
+    }
+
     // A stopped topic has records of its own.
     private IReadOnlyList<long> Copied => Topic.IsStopped ? Topic.SwitchOffsets : EndOffsets;
 

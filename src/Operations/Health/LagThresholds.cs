@@ -6,8 +6,8 @@ namespace Platform.Operations.Health;
 /// <summary>The lag thresholds and workload types of single groups, shared through the dashboard's topic.</summary>
 internal sealed class LagThresholds
 {
-    private const string Kind = "lag-threshold";
-    private const string WorkloadKind = "workload-type";
+    public const string Kind = "lag-threshold";
+    public const string WorkloadKind = "workload-type";
 
     private readonly ConsoleTopic? _topic;
     private ImmutableDictionary<string, TimeSpan> _byGroup = [];

@@ -7,7 +7,7 @@ namespace Platform.Operations.Health;
 /// <summary>What is muted now, for all viewers.</summary>
 internal sealed class MuteBook
 {
-    private const string Kind = "mute";
+    public const string Kind = "mute";
 
     private readonly TimeProvider _time;
     private readonly ConsoleTopic? _topic;

@@ -28,6 +28,15 @@ internal sealed record GroupKind(string Id, string Owner, string? NameConfig, pa
 
     public string DefaultName => Names[0];
 
+    /// <summary>What the groups and internal topics of a service's queries start with; null for another topic.</summary>
+    public static string? QueryPrefixOf(string commandTopic)
+    {
+        var suffix = TopicKinds.SqlCommands.DefaultName.Split('*')[1];
+        var isCommandTopic = commandTopic.StartsWith(SqlPrefix, StringComparison.Ordinal)
+            && commandTopic.EndsWith(suffix, StringComparison.Ordinal);
+        return isCommandTopic ? commandTopic[..^suffix.Length] + QueryMarker : null;
+    }
+
     /// <summary>The part of a persistent query's group id that names the query; null for other groups.</summary>
     public static string? QueryOf(string groupId)
     {

@@ -6,7 +6,7 @@ namespace Platform.Operations.Services;
 /// <summary>The principal of a service of `platform server`, with the ACLs that the service needs.</summary>
 internal sealed class ServiceAccount
 {
-    private const string DefaultServiceId = "default_";
+    public const string DefaultServiceId = "default_";
 
     public static readonly ServiceAccount Api = new ServiceAccount("api", TopicKinds.Schemas, TopicKinds.Queues)
         .Allow(Topic, "dlq.*", Read, Write)
@@ -16,13 +16,14 @@ internal sealed class ServiceAccount
     // Creating a connector requires Alter on the cluster, so these ACLs give its creator nothing more. Links need them all.
     public static readonly ServiceAccount Connect = new ServiceAccount("connect", TopicKinds.ConnectConfigs)
         .AllowApplicationTopics(AclOperation.All)
-        .Allow(Group, AclBinding.Wildcard, Read, Delete)
+        .Allow(Group, AclBinding.Wildcard, Read, Delete, DescribeConfigs, AlterConfigs)
         .Allow(TransactionalId, AclBinding.Wildcard, Write)
         .AllowOnCluster(Describe, DescribeConfigs, Alter, AlterConfigs);
 
     // The server checks the caller's own ACLs before it starts a persistent query.
     public static readonly ServiceAccount Sql = new ServiceAccount("sql", TopicKinds.SqlCommands)
         .AllowApplicationTopics(Create, Read, Write, Delete, DescribeConfigs, AlterConfigs)
+        .DenyStandbyCopies()
         .Allow(Group, $"{GroupKind.SqlPrefix}*", Read, Delete)
         .Allow(TransactionalId, $"{GroupKind.SqlPrefix}*", Write)
         .AllowOnCluster(Describe, DescribeConfigs);
@@ -56,11 +57,26 @@ internal sealed class ServiceAccount
             Allow(Topic, kind.NameFor(DefaultServiceId), [.. kind.Operations]);
         foreach (var kind in GroupKind.All.Where(kind => _owners.Contains(kind.Owner)))
             Allow(Group, kind.DefaultName.Replace("*", DefaultServiceId, StringComparison.Ordinal), Read);
+        foreach (var kind in LinkedKinds.Where(kind => _owners.Contains(kind.Owner)))
+        {
+            Allow(Topic, $"{LinkedService.StandbyPrefix(kind)}*", Read);
+            Allow(Topic, TopicKinds.Handovers.DefaultName, Read, Write);
+        }
     }
 
     public string User { get; }
 
     public IReadOnlyCollection<AclBinding> Acls => _acls;
+
+    private static IEnumerable<TopicKind> LinkedKinds => LinkedService.All.SelectMany(static service => service.Kinds);
+
+    /// <summary>A standby copy has another service's secrets, and that service starts what it finds there.</summary>
+    private ServiceAccount DenyStandbyCopies()
+    {
+        foreach (var kind in LinkedKinds.Where(kind => !_owners.Contains(kind.Owner)))
+            Add(AclPermission.Deny, Topic, $"{LinkedService.StandbyPrefix(kind)}*", [AclOperation.All]);
+        return this;
+    }
 
     /// <summary>Allows all topics, except the records of those in which other services store their state.</summary>
     private ServiceAccount AllowApplicationTopics(params AclOperation[] operations)

@@ -70,9 +70,10 @@ internal sealed class ServiceCatalog
     /// own servers, and some have passwords, so * does not select them.</summary>
     public bool MayLink(string topic, string pattern)
     {
-        if (topic == TopicKinds.LinkReports.DefaultName || topic == TopicKinds.Catalog.DefaultName)
-            return false;
-        return IsReserved(topic) ? IsReserved(pattern) : pattern == topic || !IsHidden(topic);
+        if (!IsReserved(topic))
+            return pattern == topic || !IsHidden(topic);
+        var isOfLinks = KindOf(topic)?.Owner == TopicKinds.LinkReports.Owner;
+        return IsReserved(pattern) && !isOfLinks && topic != TopicKinds.Catalog.DefaultName;
     }
 
     public bool HasSameDeclarations(ServiceCatalog other) =>

@@ -128,6 +128,24 @@ internal static class TopicKinds
         Operations = [AclOperation.Create, AclOperation.Read, AclOperation.Write],
     };
 
+    // A copy has the partitions and the cleanup policy of its source.
+    public static readonly TopicKind Standby = new("standby", LinkReports.Owner, Local, "_standby.*")
+    {
+        HasSecrets = true,
+        Partitions = null,
+        Configs = ["retention.ms=-1", "retention.bytes=-1", "segment.bytes=67108864", "max.message.bytes=67108864",
+            "message.timestamp.type=CreateTime"],
+        Operations = [AclOperation.All],
+    };
+
+    public static readonly TopicKind Handovers = new("handovers", LinkReports.Owner, Local, "_handovers")
+    {
+        CleanupPolicy = Delete,
+        // The first record of a handover counts. It lists all topics of its link.
+        Configs = ["retention.ms=-1", "retention.bytes=-1", "max.message.bytes=67108864"],
+        Operations = [AclOperation.Create, AclOperation.Read, AclOperation.Write],
+    };
+
     public static readonly TopicKind OffsetHistory =
         new("offset-history", "an offset reset", Local, OffsetHistoryTopic.Name)
         {
@@ -160,7 +178,7 @@ internal static class TopicKinds
     [
         Schemas, Keys, Exporters, Instances, IdempotencyKeys, Queues, ConnectConfigs, ConnectOffsets, ConnectStatus,
         SqlCommands, ProcessingLog, Dashboard, DashboardHistory, LinkReports, OffsetHistory, RemoteLogMetadata,
-        TaskPositions, Catalog, Backups,
+        TaskPositions, Catalog, Backups, Standby, Handovers,
     ];
 
     /// <summary>Null for the id of a later release.</summary>

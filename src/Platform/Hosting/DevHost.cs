@@ -59,6 +59,8 @@ internal sealed class DevHost : IAsyncDisposable
     private readonly TaskCompletionSource<IReadOnlyDictionary<string, string>> _sqlClient = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly TaskCompletionSource<Uri> _registryStarted = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly WebApplications _web;
+    private readonly CancellationTokenSource _stopping = new();
+    private Task _sqlWatch = Task.CompletedTask;
     private ConnectServer? _connect;
     private SqlServer? _sql;
     private Uri? _registry;
@@ -105,6 +107,8 @@ internal sealed class DevHost : IAsyncDisposable
                 Task.Run(() => host.StartDashboardAsync(options, cancellation), cancellation));
             if (sql.WasUsed)
                 await host._sql!.StartEngineAsync(cancellation);
+            else
+                host._sqlWatch = sql.StartAtHandoverAsync(host._sql!, host._stopping.Token);
             return host;
         }
         catch
@@ -124,6 +128,8 @@ internal sealed class DevHost : IAsyncDisposable
     /// <inheritdoc/>
     public async ValueTask DisposeAsync()
     {
+        await _stopping.CancelAsync();
+        await Client.Background.WhenEnded(_sqlWatch);
         await _web.StopDashboardAsync();
         if (_demo.Task.IsCompleted)
             await (await _demo.Task).DisposeAsync();

@@ -1,6 +1,9 @@
 using Microsoft.AspNetCore.Connections;
 using Platform.Api;
 using Platform.Client;
+using Platform.Client.Admin;
+using Platform.Operations.Copying;
+using Platform.Operations.Services;
 using Platform.Serialization.Registry;
 using Platform.Sql.Engine;
 using Platform.Sql.Server;
@@ -15,6 +18,14 @@ namespace Platform.Hosting;
 internal sealed class DevSql(DevOptions options, ApiOptions http, ILoggerFactory loggers, Task<Uri> registry)
 {
     private string StateDirectory => Path.Combine(options.DataDir, "sql");
+
+    private ClientOptions Client => new()
+    {
+        BootstrapServers = http.BootstrapServers,
+        Security = http.Security,
+        LoggerFactory = loggers,
+        ClientId = "platform-sql",
+    };
 
     /// <summary>The engine creates its directory when it first starts. Until then there are no queries, and it need not be loaded.</summary>
     public bool WasUsed => Directory.Exists(StateDirectory);
@@ -43,9 +54,17 @@ internal sealed class DevSql(DevOptions options, ApiOptions http, ILoggerFactory
         }
     }
 
+    /// <summary>Starts the engine of an unused server when a cluster link hands over queries.</summary>
+    public async Task StartAtHandoverAsync(SqlServer server, CancellationToken stopping)
+    {
+        await using var admin = new AdminClient(Client);
+        var topic = TopicKinds.SqlCommands.NameFor(ServiceAccount.DefaultServiceId);
+        await new HandoverWatch(LinkedService.Queries, topic, admin, loggers.CreateLogger<DevSql>())
+            .WatchAsync(_ => server.StartEngineAsync(stopping), stopping);
+    }
+
     private async Task<SqlEngineOptions> EngineOptionsAsync(Uri address, CancellationToken cancellation) =>
-        new(new ClientOptions { BootstrapServers = http.BootstrapServers, Security = http.Security, LoggerFactory = loggers, ClientId = "platform-sql" },
-            StateDirectory)
+        new(Client, StateDirectory)
         {
             Registry = new SchemaRegistryOptions((await registry.WaitAsync(cancellation)).AbsoluteUri),
         };

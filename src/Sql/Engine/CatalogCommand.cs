@@ -1,3 +1,4 @@
+using System.Text.Json.Serialization;
 using Platform.Sql.Catalog;
 using Platform.Sql.Planning;
 
@@ -22,6 +23,10 @@ internal sealed record QueryDeployment(string ApplicationId, Dictionary<string, 
 
     /// <summary>Whether the rebuilt query starts paused, until the rows of its table are deleted.</summary>
     public bool ClearsSink { get; init; }
+
+    /// <summary>Why the import from a cluster link has left the query paused. RESUME removes it.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Hold { get; init; }
 
     public Dictionary<TopicPartition, long> StartOffsetsByPartition() => StartOffsets
         .SelectMany(static topic =>

@@ -155,6 +155,8 @@ internal sealed class QueryDescriptions(SqlEngine engine, ServiceState state, Sq
             description["metrics"] = JsonSerializer.SerializeToNode(counters.Aggregate(static (sum, next) => sum.Plus(next)), JsonSerializerOptions.Web);
         AddRecords(description, statuses.Values);
         description["warning"] = statuses.Values.Select(static status => status.Warning).FirstOrDefault(static warning => warning is not null);
+        if (query.IsPaused && deployment.Hold is { } hold)
+            description["warning"] = hold;
         description["lastRecordError"] = statuses.Values.Select(static status => status.LastRecordError).FirstOrDefault(static error => error is not null);
         description["queryErrors"] = Entities.ArrayOf(statuses.Values.Select(static status => status.Failure).OfType<string>().Distinct()
             .Select(static failure => new JsonObject { ["errorMessage"] = failure, ["type"] = "UNKNOWN" }));

@@ -26,7 +26,16 @@ internal sealed record ServiceState(SqlCatalog Catalog, ImmutableDictionary<stri
         var retired = RetiredApplications.AddRange(terminated.Select(id => Deployments[id].ApplicationId));
         var deployments = Deployments.RemoveRange(terminated);
         if (change.Query is { } query && command.Deployment is { } deployment)
+        {
             deployments = deployments.SetItem(query.Id, deployment);
+            // A query from a cluster link keeps its application id, which this cluster may have used before.
+            retired = retired.Remove(deployment.ApplicationId);
+        }
+        foreach (var id in change.ResumedQueries ?? [])
+        {
+            if (deployments.GetValueOrDefault(id) is { Hold: not null } held)
+                deployments = deployments.SetItem(id, held with { Hold = null });
+        }
         var statuses = command.Status is { } status ? Statuses.RemoveAll(earlier => earlier.Id == status.Id).Add(status) : Statuses;
         return new(Catalog.Apply(change), deployments, retired.RemoveRange(0, Math.Max(0, retired.Count - MaxRetired)))
         {

@@ -1,6 +1,8 @@
 using Microsoft.Extensions.Logging.Abstractions;
 using Platform.Client;
 using Platform.Client.Admin;
+using Platform.Operations.Copying;
+using Platform.Operations.Services;
 using Platform.Serialization.Registry;
 using Platform.Streams.Storage;
 
@@ -58,6 +60,7 @@ internal sealed class SqlEngine : IAsyncDisposable
             await engine.Supervisor.ReconcileAsync();
             // The server that terminated a query may have stopped before it cleaned up.
             engine.Run(stop => engine.Supervisor.DeleteRemainsAsync(state.RetiredApplications, stop));
+            engine.Run(engine.ImportAsync);
             return engine;
         }
         catch
@@ -83,6 +86,13 @@ internal sealed class SqlEngine : IAsyncDisposable
     }
 
     private void Run(Func<CancellationToken, Task> loop) => _loops.Add(Background.Run(Services.Options.Time, () => loop(_stop.Token)));
+
+    private Task ImportAsync(CancellationToken stop)
+    {
+        var topic = ServiceNames.CommandTopic(Services.Options.ServiceId);
+        return new HandoverWatch(LinkedService.Queries, topic, Services.Admin, Services.Logger)
+            .RunAsync((handover, once, token) => new CatalogImport(this, handover, once).RunAsync(token), stop);
+    }
 
     private void OnChange()
     {

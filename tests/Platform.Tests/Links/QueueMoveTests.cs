@@ -8,7 +8,7 @@ using Platform.Tests.Cli;
 
 namespace Platform.Tests.Links;
 
-/// <summary>A link copies the offsets of a queue's share group, but not the messages that the queue holds.</summary>
+/// <summary>A link without the service queues copies a queue's share group, but not its unfinished messages.</summary>
 [Trait("Suite", "Slow")]
 public sealed class QueueMoveTests(CliFolder cli, ClusterPair clusters) : LinkTestBase(cli, clusters)
 {

@@ -86,7 +86,7 @@ internal static class MirrorForms
             return verb == MirrorVerb.Promote ? MirrorRow.ProblemsOf(link) : [];
         var losses = link.Mirrors.GroupBy(mirror => mirror.PossibleLoss, mirror => mirror.Topic.Name)
             .Select(same => $"{Words.Names(same)}: {same.Key}");
-        string?[] ofLink = [link.PossibleSchemaLoss, LinkStatus.PossibleRepeats(link.Mirrors)];
+        string?[] ofLink = [link.PossibleSchemaLoss, LinkStatus.PossibleRepeats(link.Mirrors), .. link.ServiceNotes];
         return [.. losses, .. ofLink.OfType<string>(), .. MirrorRow.ProblemsOf(link)];
     }
 

@@ -8,6 +8,8 @@ internal static class CutoverCommands
 {
     private static readonly TimeSpan CheckInterval = TimeSpan.FromMilliseconds(500);
 
+    private static readonly TimeSpan ImportTimeout = TimeSpan.FromSeconds(20);
+
     private static readonly Option<bool> DryRun = new("--dry-run") { Description = "Only show what would happen." };
 
     private static readonly Option<int> TimeoutSeconds = new("--timeout")
@@ -36,6 +38,7 @@ internal static class CutoverCommands
         var mirrors = link.ReadOnlyMirrors();
         if (!parsed.GetValue(DryRun))
             await new LinkAdmin(admin).FailOverAsync(mirrors, cancellation);
+        var services = await AwaitServicesAsync(admin, parsed, link, cancellation);
         var rows = mirrors.ConvertAll(mirror => new
         {
             Topic = mirror.Topic.Name,
@@ -47,10 +50,25 @@ internal static class CutoverCommands
         var action = parsed.GetValue(DryRun) ? "would fail over" : "failed over";
         var repeats = LinkStatus.PossibleRepeats(mirrors);
         var lines = rows.SelectMany(row => row.Warnings.Prepend(row.Loss), (row, text) => $"{row.Topic}: {text}")
-            .Append(link.PossibleSchemaLoss).Append(repeats).OfType<string>().Concat(link.Problems);
+            .Append(link.PossibleSchemaLoss).Append(repeats).OfType<string>().Concat(link.Problems).Concat(services);
         output.Done(
             string.Join('\n', lines.Append($"{action} {Output.Count(rows.Count, "mirror topic")}")),
-            new { Action = action, Mirrors = rows, SchemaLoss = link.PossibleSchemaLoss, repeats, link.Problems });
+            new { action, Mirrors = rows, SchemaLoss = link.PossibleSchemaLoss, repeats, link.Problems, services });
+    }
+
+    // An application that creates its queue or its query before the import would keep the moved one out.
+    private static async Task<List<string>> AwaitServicesAsync(
+        AdminClient admin, ParseResult parsed, LinkStatus link, CancellationToken cancellation)
+    {
+        var deadline = DateTimeOffset.UtcNow + ImportTimeout;
+        while (link.Standbys.Count > 0 && !parsed.GetValue(DryRun) && DateTimeOffset.UtcNow < deadline)
+        {
+            await Task.Delay(CheckInterval, cancellation);
+            link = (await new LinkAdmin(admin).ListAsync(cancellation)).Find(one => one.Name == link.Name) ?? link;
+            if (!link.HasStopped || link.IsImported)
+                break;
+        }
+        return [.. link.ServiceNotes];
     }
 
     private static async Task PromoteAsync(
@@ -86,6 +104,8 @@ internal static class CutoverCommands
             await WarnOfStoppedAsync(admin, parsed, topics);
             throw;
         }
+        foreach (var note in await AwaitServicesAsync(admin, parsed, link, cancellation))
+            await Console.Error.WriteLineAsync(Hosting.Printable.Line(note));
         LinkOutput.Done(output, "promoted", mirrors);
     }
 

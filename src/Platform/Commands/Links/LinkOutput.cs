@@ -19,7 +19,7 @@ internal static class LinkOutput
         }).ToList();
         if (output.IsJson)
         {
-            Output.Json(new { Link = link.Name, Mirrors = rows, link.Problems });
+            Output.Json(new { Link = link.Name, Mirrors = rows, link.Problems, Services = link.ServiceNotes });
             return;
         }
         output.Rows(
@@ -30,8 +30,8 @@ internal static class LinkOutput
             foreach (var text in row.Warnings.Prepend(row.Problem).OfType<string>())
                 Output.Line($"{row.Topic}: {text}");
         }
-        foreach (var problem in link.Problems)
-            Output.Line(problem);
+        foreach (var line in link.Problems.Concat(link.ServiceNotes))
+            Output.Line(line);
     }
 
     public static void Done(Output output, string action, IReadOnlyCollection<MirrorStatus> mirrors) => output.Done(

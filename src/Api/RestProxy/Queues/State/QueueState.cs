@@ -223,7 +223,7 @@ internal sealed class QueueState(QueueImage image)
         Attempts = (short)(message.Attempts + 1),
     };
 
-    private static QueueMessage Released(in QueueMessage message, long dueMs) =>
+    public static QueueMessage Released(in QueueMessage message, long dueMs) =>
         message with { State = MessageState.Waiting, DueMs = dueMs, Attempts = (short)(message.Attempts - 1) };
 
     private static QueueMessage Dead(in QueueMessage message, MessageState cause, string? error, long nowMs) =>

@@ -41,6 +41,12 @@ internal sealed class QueueLog(
 
     public long BytesSinceSnapshot => Volatile.Read(ref _bytesSinceSnapshot);
 
+    /// <summary>Returns null for a record of another program.</summary>
+    /// <exception cref="JsonException">A newer release has written the record.</exception>
+    public static QueueCommand? Parse(ReadOnlySpan<byte> value) => value.StartsWith(StoredSecrets.QueueCommandPrefix)
+        ? JsonSerializer.Deserialize(value, QueueCommandJson.Default.QueueCommand)
+        : null;
+
     /// <summary>Creates the topic if it is missing, and reads it.</summary>
     public async Task OpenAsync(CancellationToken cancellation)
     {
@@ -142,8 +148,7 @@ internal sealed class QueueLog(
         var command = pending?.Command;
         try
         {
-            if (command is null && value.StartsWith(StoredSecrets.QueueCommandPrefix))
-                command = JsonSerializer.Deserialize(value, QueueCommandJson.Default.QueueCommand);
+            command ??= Parse(value);
         }
         catch (JsonException error)
         {

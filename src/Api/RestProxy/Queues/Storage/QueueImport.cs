@@ -1,0 +1,133 @@
+using Microsoft.Extensions.Hosting;
+using Platform.Api.Kafka;
+using Platform.Api.RestProxy.Queues.Delivery;
+using Platform.Api.RestProxy.Queues.State;
+using Platform.Client;
+using Platform.Operations;
+using Platform.Operations.Copying;
+using Platform.Operations.Monitoring;
+using Platform.Operations.Services;
+
+namespace Platform.Api.RestProxy.Queues.Storage;
+
+/// <summary>Continues the queues of another cluster. The link has copied their topics and share groups.</summary>
+internal sealed class QueueImport(
+    QueueLog log, DeadLetterTopics deadLetters, ClusterGateway gateway, ApiOptions options, ILogger<QueueImport> logger)
+    : BackgroundService
+{
+    private const int MessagesPerCommand = 1_000;
+
+    private const string IncompleteCopy = "No queue was moved, because the copy lacks records or a newer release "
+        + "wrote them. Create each queue with the offset earliest.";
+
+    private const string WaitingWebhook =
+        "The webhook may still run in the link's source. Delete it there, and set it again here.";
+
+    protected override Task ExecuteAsync(CancellationToken stoppingToken) =>
+        new HandoverWatch(LinkedService.Queues, options.QueuesTopic, gateway.Admin, logger)
+            .RunAsync(ImportAsync, stoppingToken);
+
+    // The worker or the pusher that held the message cannot settle it in this cluster.
+    private static QueueMessage WithoutLease(QueueMessage message, long nowMs) =>
+        message.IsHeld ? QueueState.Released(message, nowMs) : message;
+
+    private async Task ImportAsync(Handover handover, ImportOnce once, CancellationToken cancellation)
+    {
+        var source = await ReplayAsync(handover.Definitions, cancellation);
+        if (!source.IsComplete)
+        {
+            await once("", () => Task.FromResult<string?>(IncompleteCopy));
+            return;
+        }
+        var moved = source.Queues.Values.Where(queue => !queue.Definition.IsDeleting)
+            .Where(queue => handover.Topics.ContainsKey(queue.Definition.Topic));
+        foreach (var queue in moved.OrderBy(static queue => queue.Definition.Name, StringComparer.Ordinal))
+            await once(queue.Definition.Name, () => ImportAsync(queue, handover, cancellation));
+    }
+
+    private async Task<QueueTable> ReplayAsync(HandedCopy copy, CancellationToken cancellation)
+    {
+        var table = new QueueTable();
+        await foreach (var record in copy.ReadAsync(gateway.Admin.Cluster.Options, cancellation))
+        {
+            // Two tasks of a link can copy the same records.
+            if (record.Offset < table.NextOffset)
+                continue;
+            try
+            {
+                table.Apply(record.Offset, QueueLog.Parse(record.Value.GetValueOrDefault().Span));
+            }
+            catch (JsonException)
+            {
+                table.SkipTo(record.Offset + 1);
+            }
+        }
+        return table;
+    }
+
+    // It uses only released commands, so proxies of an earlier release can follow.
+    private async Task<string?> ImportAsync(QueueState source, Handover handover, CancellationToken cancellation)
+    {
+        var image = source.ToImage();
+        var queue = image.Definition;
+        await log.OpenAsync(cancellation);
+        await log.RefreshAsync(cancellation);
+        var existing = log.Find(queue.Name);
+        if (existing is not null && existing.Id != queue.Id)
+        {
+            return $"The queue {queue.Name} and its {Words.Count(source.Messages.Count, "unfinished message")} were "
+                + "not moved, because this cluster has its own queue of that name.";
+        }
+        // With the same id, it is from an interrupted import, or it has moved away and now returns.
+        if (existing is not null)
+            await log.TryExecuteAsync(queue, new DeleteQueue());
+        var redriven = await RedrivenAsync(queue, image.Redriven, handover, cancellation);
+        var define = new DefineQueue(queue.Topic, queue.Policy, redriven, image.NextOffsets, queue.DetectsJson);
+        await log.ExecuteAsync(queue, define);
+        var messages = source.Messages.All.Select(message => WithoutLease(message, log.NowMs));
+        foreach (var chunk in messages.Chunk(MessagesPerCommand))
+            await log.ExecuteAsync(queue, new AdmitMessages(chunk));
+        // The admitted messages have moved these offsets back.
+        await log.ExecuteAsync(queue, define);
+
+        var note = $"The queue {queue.Name} continues with {Words.Count(source.Messages.Count, "unfinished message")}.";
+        if (!handover.Topics.ContainsKey(queue.DeadLetters.Topic))
+            note += $" The link has not copied {queue.DeadLetters.Topic}. Repeat the queue's PUT to create that topic.";
+        if (queue.Webhook is not null && await SetWebhookAsync(queue, image.Pusher, handover) is { } webhookNote)
+            note += $" {webhookNote}";
+        return note;
+    }
+
+    /// <summary>The offsets keep their meaning only as far as the link has copied the dead letters.</summary>
+    private async Task<RedrivenOffsets> RedrivenAsync(
+        QueueDefinition queue, RedrivenOffsets source, Handover handover, CancellationToken cancellation)
+    {
+        if (!handover.Topics.ContainsKey(queue.DeadLetters.Topic))
+            return new(source.TopicId, []);
+        var (none, range) = await deadLetters.DescribeAsync(queue, new RedrivenOffsets("", []), cancellation);
+        var copied = none.With(source.Ranges.Select(one => one with { End = Math.Min(one.End, range.End) })
+            .Where(static one => one.Start < one.End));
+        return copied.Ranges is [.., var last]
+            ? copied with { Last = await deadLetters.MarkAsync(queue, last.End - 1) }
+            : copied;
+    }
+
+    private async Task<string?> SetWebhookAsync(QueueDefinition queue, PusherStatus? pusher, Handover handover)
+    {
+        var webhook = queue.Webhook!;
+        var wasDisabled = pusher?.State == WebhookStates.Disabled;
+        if (!wasDisabled && handover.StartsExternalWork(log.NowMs))
+        {
+            await log.ExecuteAsync(queue, new SetWebhook(webhook));
+            return "Its webhook starts.";
+        }
+        var cause = wasDisabled ? pusher!.Error : WaitingWebhook;
+        var status = new PusherStatus(Guid.NewGuid(), OwnedUntilMs: 0, WebhookStates.Disabled, cause);
+        // No proxy starts a pusher for a queue with this mark.
+        await log.ExecuteAsync(queue, new MarkDeleting(true));
+        await log.ExecuteAsync(queue, new SetWebhook(webhook));
+        await log.ExecuteAsync(queue, new ReportPusher(webhook.Id, status));
+        await log.ExecuteAsync(queue, new MarkDeleting(false));
+        return wasDisabled ? null : WaitingWebhook;
+    }
+}

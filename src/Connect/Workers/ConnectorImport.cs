@@ -1,0 +1,115 @@
+using System.Text;
+using Platform.Connect.Configuration;
+using Platform.Connect.Herding;
+using Platform.Connect.Storage;
+using Platform.Operations.Admin;
+using Platform.Operations.Copying;
+
+namespace Platform.Connect.Workers;
+
+/// <summary>Continues the connectors of another cluster. The link has copied their topics and sink groups.</summary>
+internal sealed class ConnectorImport(Worker worker)
+{
+    private ClientOptions Client => worker.Admin.Cluster.Options;
+
+    public async Task ImportAsync(Handover handover, ImportOnce once, CancellationToken cancellation)
+    {
+        var source = ClusterConfig.Empty;
+        await ReplayAsync(handover.Definitions, (entry, offset) => source = source.Apply(entry, offset), cancellation);
+        var connectors = source.Connectors.Values.Where(static connector => !IsLink(connector)).ToList();
+        if (connectors.Count == 0)
+            return;
+        var stores = new Dictionary<string, OffsetStore>();
+        foreach (var copy in handover.Progress)
+        {
+            var store = stores[copy.SourceTopic] = new OffsetStore(new MemoryLog());
+            await ReplayAsync(copy, store.Apply, cancellation);
+        }
+        await worker.ActivateAsync(cancellation);
+        foreach (var connector in connectors)
+            await once(connector.Name, () => ImportAsync(connector, stores, handover, cancellation));
+    }
+
+    // A link into the source would point at this cluster, or at a third one that it has never followed.
+    private static bool IsLink(ConnectorEntry connector) => ((string[])[LinkCreation.ConnectorClass, "ClusterLink"])
+        .Contains(connector.Properties.GetValueOrDefault(ConnectorKeys.Class.Name, "").Trim().Split('.')[^1]);
+
+    private static bool HasSameConfigs(ConnectorEntry left, ConnectorEntry right) =>
+        left.Properties.ToHashSet().SetEquals(right.Properties);
+
+    private static string? TextOf(ReadOnlyMemory<byte>? bytes) =>
+        bytes is { } present ? Encoding.UTF8.GetString(present.Span) : null;
+
+    private static string? OwnOffsetTopicOf(ConnectorEntry connector) =>
+        connector.Properties.GetValueOrDefault(SourceKeys.OffsetsTopic.Name);
+
+    /// <summary>Returns null if the offset topics of several Connect clusters have a connector of this name.</summary>
+    private static async Task<Dictionary<OffsetMap, OffsetMap?>?> OffsetsOfAsync(
+        ConnectorEntry connector, Dictionary<string, OffsetStore> stores, CancellationToken cancellation)
+    {
+        var ownTopic = OwnOffsetTopicOf(connector) ?? "";
+        Dictionary<OffsetMap, OffsetMap?> offsets = [];
+        foreach (var (_, store) in stores.Where(one => one.Key != ownTopic))
+        {
+            var found = await store.ReadAsync(connector.Name, cancellation);
+            if (found.Count > 0 && offsets.Count > 0)
+                return null;
+            offsets = found.Count > 0 ? found : offsets;
+        }
+        if (stores.TryGetValue(ownTopic, out var own))
+        {
+            foreach (var (partition, offset) in await own.ReadAsync(connector.Name, cancellation))
+                offsets[partition] = offset;
+        }
+        return offsets;
+    }
+
+    private async Task ReplayAsync(HandedCopy copy, Action<StateEntry, long> apply, CancellationToken cancellation)
+    {
+        await foreach (var record in copy.ReadAsync(Client, cancellation))
+        {
+            try
+            {
+                apply(new StateEntry(TextOf(record.Key) ?? "", TextOf(record.Value)), record.Offset);
+            }
+            catch (FormatException)
+            {
+                // The source's workers skip this record too.
+            }
+        }
+    }
+
+    private async Task<string?> ImportAsync(ConnectorEntry connector, Dictionary<string, OffsetStore> stores,
+        Handover handover, CancellationToken cancellation)
+    {
+        var name = connector.Name;
+        var existing = (await worker.ReadConfigAsync(cancellation)).Connectors.GetValueOrDefault(name);
+        // A stopped connector with the same configs has moved away and now returns, or is from an interrupted import.
+        if (existing is not null && !HasSameConfigs(existing, connector))
+            return $"The connector {name} was not moved, because this cluster has another one of that name.";
+        if (existing is { Target: not TargetState.Stopped })
+            return $"The connector {name} is not stopped in this cluster, so it keeps its own offsets.";
+        if (existing is not null && OwnOffsetTopicOf(existing) is { } topic)
+            return $"The connector {name} keeps the offsets in its topic {topic}. Set them before you resume it.";
+        if (await OffsetsOfAsync(connector, stores, cancellation) is not { } offsets)
+            return $"The connector {name} was not moved, because several offset topics of the source have that name.";
+
+        // Offsets outlive a deleted connector, and those are not this one's.
+        foreach (var partition in (await worker.Offsets.ReadAsync(name, cancellation)).Keys)
+            offsets.TryAdd(partition, null);
+        await worker.Offsets.WriteAsync(name, offsets, cancellation);
+        var wasRunning = connector.Target == TargetState.Started;
+        var starts = wasRunning && handover.StartsExternalWork(worker.Context.Time.GetUtcNow().ToUnixTimeMilliseconds());
+        var target = ConfigRecords.Target(name, starts ? TargetState.Started : TargetState.Stopped);
+        await worker.WriteConfigAsync([target, ConfigRecords.Connector(name, connector.Properties)], cancellation);
+
+        const string Repeats = "It can repeat the records after its last copied offsets.";
+        var resume = $"Run 'platform connectors resume {name}'";
+        if (starts)
+            return $"The connector {name} continues. {Repeats}";
+        return wasRunning
+            ? $"The connector {name} is stopped, because it may still run in the source. {resume} once it has "
+                + $"stopped there. {Repeats}"
+            : $"The connector {name} is stopped. {resume} to continue.";
+    }
+}

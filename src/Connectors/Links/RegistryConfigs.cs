@@ -1,0 +1,48 @@
+using System.Text.Json.Nodes;
+using Platform.Operations.Admin;
+
+namespace Platform.Connectors.Links;
+
+/// <summary>Copies the configs of a registry and of its subjects, which can also have encryption rules.</summary>
+internal static class RegistryConfigs
+{
+    public const string CompatibilityField = "compatibilityLevel";
+
+    private const string DefaultLevel = "BACKWARD";
+
+    /// <summary>The body that gives another registry a config.</summary>
+    public static JsonObject RequestOf(JsonObject config) => new(config.Select(field => KeyValuePair.Create(
+        field.Key == CompatibilityField ? "compatibility" : field.Key, field.Value?.DeepClone())));
+
+    /// <summary>Returns the difference that remains, or null.</summary>
+    /// <param name="source">The source's registry.</param>
+    /// <param name="target">The target's registry.</param>
+    /// <param name="hasOwnSubjects">Whether the config would also apply to subjects that the source lacks.</param>
+    /// <param name="isDryRun">Whether nothing is changed.</param>
+    /// <param name="cancellation">Cancels the requests.</param>
+    public static async Task<string?> CopyGlobalAsync(LinkedRegistry source, LinkedRegistry target,
+        bool hasOwnSubjects, bool isDryRun, CancellationToken cancellation)
+    {
+        if (await source.SendAsync(HttpMethod.Get, "config", null, cancellation) is not JsonObject wanted
+            || await target.SendAsync(HttpMethod.Get, "config", null, cancellation) is not JsonObject current)
+            return null;
+        // Registries differ in whether they return the switches that are off.
+        var different = wanted.Where(field => IsSet(field.Value))
+            .Where(field => !JsonNode.DeepEquals(field.Value, current[field.Key]))
+            .Select(field => field.Key).ToList();
+        if (different.Count == 0)
+            return null;
+        var isUnchanged = (string?)current[CompatibilityField] == DefaultLevel
+            && different.TrueForAll(field => field == CompatibilityField || !IsSet(current[field]));
+        if (hasOwnSubjects || !isUnchanged)
+        {
+            return $"The target's registry keeps its global config, which differs in {string.Join(", ", different)}. "
+                + $"Change it there, or remove {LinkCreation.RegistryService} from the link's config services.";
+        }
+        if (!isDryRun)
+            await target.SendAsync(HttpMethod.Put, "config", RequestOf(wanted), cancellation);
+        return null;
+    }
+
+    private static bool IsSet(JsonNode? value) => value is not null && !JsonNode.DeepEquals(value, false);
+}

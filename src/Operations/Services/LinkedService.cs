@@ -1,0 +1,43 @@
+namespace Platform.Operations.Services;
+
+/// <summary>A service that moves with a cluster link (ADR 48). The link keeps a standby copy of its topics, and the
+/// target's service imports that copy once all mirror topics have stopped.</summary>
+/// <param name="Name">The value in the link's config <c>services</c>. It is stored.</param>
+/// <param name="Definitions">The topic from which the service imports.</param>
+/// <param name="Content">What moves, for the manual.</param>
+internal sealed record LinkedService(string Name, TopicKind Definitions, string Content)
+{
+    public static readonly LinkedService Queues = new("queues", TopicKinds.Queues,
+        "Queues with their waiting, delayed and in-flight messages, their group configs and their webhooks");
+
+    public static readonly LinkedService Queries = new("queries", TopicKinds.SqlCommands,
+        "Streams, tables, types and persistent queries. The internal topics of the queries become mirror topics");
+
+    public static readonly LinkedService Connectors = new("connectors", TopicKinds.ConnectConfigs,
+        "Connectors with their source offsets, except cluster links")
+    {
+        Progress = TopicKinds.ConnectOffsets,
+    };
+
+    public static readonly LinkedService Dashboard = new("dashboard", TopicKinds.Dashboard,
+        "Mutes, lag thresholds and workload types")
+    {
+        KeyPrefixes = [.. Health.ConsoleTopic.SettingKinds.Select(kind => $"{kind}/")],
+    };
+
+    public static readonly IReadOnlyList<LinkedService> All = [Queues, Queries, Connectors, Dashboard];
+
+    /// <summary>A topic whose copy must never be ahead of the mirror topics.</summary>
+    public TopicKind? Progress { get; init; }
+
+    /// <summary>The starts of the keys that move. Null means all records.</summary>
+    public IReadOnlyList<string>? KeyPrefixes { get; init; }
+
+    public IEnumerable<TopicKind> Kinds => Progress is null ? [Definitions] : [Definitions, Progress];
+
+    /// <summary>Starts the names of all standby copies of a kind, so that one ACL covers them.</summary>
+    public static string StandbyPrefix(TopicKind kind) => TopicKinds.Standby.NameFor($"{kind.Id}.");
+
+    /// <summary>The service that has topics of a kind, or null.</summary>
+    public static LinkedService? Of(TopicKind? kind) => All.FirstOrDefault(service => service.Kinds.Contains(kind));
+}
