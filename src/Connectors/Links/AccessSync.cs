@@ -26,6 +26,9 @@ internal sealed class AccessSync(LinkState state, LinkReporter reporter)
     /// <summary>The principals for which the target has ACLs that the source lacks.</summary>
     private HashSet<string> _ownPrincipals = [];
 
+    /// <summary>The ACLs that the target needed in the last round.</summary>
+    private List<AclBinding> _wanted = [];
+
     public async Task RunAsync(CancellationToken cancellation)
     {
         if (!state.IsFollowing)
@@ -35,6 +38,7 @@ internal sealed class AccessSync(LinkState state, LinkReporter reporter)
         {
             await SyncAsync("ACLs", "Describe in the source and Alter in the target",
                 ClusterLinkConnector.SyncsAcls, SyncAclsAsync);
+            await CheckLoginsAsync(cancellation);
             await SyncAsync("quotas", "DescribeConfigs in the source and AlterConfigs in the target",
                 ClusterLinkConnector.SyncsQuotas, SyncQuotasAsync);
         }
@@ -78,6 +82,21 @@ internal sealed class AccessSync(LinkState state, LinkReporter reporter)
         };
     }
 
+    private async Task CheckLoginsAsync(CancellationToken cancellation)
+    {
+        if (!state.Settings.Config.Get(ClusterLinkConnector.ChecksLogins))
+            return;
+        try
+        {
+            var problem = await LoginCheck.FindMissingAsync(state, _wanted, cancellation);
+            state.Problems["logins"] = problem is null ? [] : [problem];
+        }
+        catch (KafkaException error) when (!error.IsRetriable)
+        {
+            // Hosted services and older brokers do not list their users. The dry run says so.
+        }
+    }
+
     private async Task SyncAclsAsync(List<string> problems, CancellationToken cancellation)
     {
         if (await state.Source.AclsAsync(cancellation) is not { } all || await IsOtherClusterAsync(cancellation))
@@ -90,6 +109,7 @@ internal sealed class AccessSync(LinkState state, LinkReporter reporter)
                 problems.Add("The ACLs are not copied, because the target has no authorizer.");
             return;
         }
+        _wanted = wanted;
         var copied = CopiedOf(Acls);
         ObserveForeign(existing.Select(DigestOf).Except(copied));
         var missing = wanted.Except(existing).Where(acl => !_foreignSeenMs.ContainsKey(DigestOf(acl))).ToList();

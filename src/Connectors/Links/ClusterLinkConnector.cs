@@ -49,6 +49,9 @@ public sealed partial class ClusterLinkConnector : SourceConnector
     internal static readonly ConfigKey<bool> SyncsAcls = ConfigKey.Boolean(
         "acl.sync.enable", "Whether ACLs are copied.", true);
 
+    internal static readonly ConfigKey<bool> ChecksLogins = ConfigKey.Boolean("credential.check.enable",
+        "Whether the link reports the users with copied ACLs who have no password or API key in the target.", true);
+
     internal static readonly ConfigKey<bool> SyncsQuotas =
         ConfigKey.Boolean("quota.sync.enable", "Whether client quotas are copied.", true);
 
