@@ -37,7 +37,7 @@ public sealed class GuideTests(CliCluster cli) : IClassFixture<CliCluster>
         await SucceedAsync("topics create docker-connect-configs --profile first");
         var check = await RunBlockAsync(blocks[0]);
         Assert.Contains("Create these SCRAM users in the target: app", check);
-        Assert.Matches("not selected: .*docker-connect-configs", check);
+        Assert.Contains("would copy 1 topic", check);
         await RunBlockAsync(blocks[1]);
         await Eventually.TrueAsync(
             async () => (await RunAsync("links describe move --profile second")).Output.Contains("ACTIVE"));
