@@ -1,5 +1,7 @@
 using Platform.Client.Admin;
 using Platform.Connectors.Links;
+using Platform.Operations.Copying;
+using Platform.Operations.Services;
 using Platform.Protocol;
 
 namespace Platform.Tests.Links;
@@ -51,6 +53,23 @@ public sealed class AccessScopeTests
         var entity = new Dictionary<string, string?> { [type] = name };
 
         Assert.Equal(limits, ScopeWith(targetTopic).LimitsOtherClients(entity, new HashSet<string> { "User:finance" }));
+    }
+
+    [Theory]
+    [InlineData("analyst", "_connect-*", true)]
+    [InlineData("analyst", "_rest_queues", false)]
+    [InlineData("platform-connect", "_connect-configs", false)]
+    public void A_user_who_may_not_read_a_service_topic_may_not_read_its_copy(string user, string denied, bool isCopied)
+    {
+        var standby = new StandbyTopic(TopicKinds.ConnectConfigs, "move", "_connect-configs");
+        var scope = new AccessScope(Mirrored, ["_connect-configs"], _ => true) { Standbys = [standby] };
+
+        var copies = scope.CopiesOf([Deny(denied)]);
+
+        Assert.Equal(isCopied, copies.Contains(Deny(standby.Name)));
+
+        AclBinding Deny(string topic) =>
+            Allow(user, AclResourceType.Topic, topic) with { Permission = AclPermission.Deny };
     }
 
     private static AccessScope ScopeWith(string targetTopic) => new(Mirrored, [targetTopic], name => name != "excluded");

@@ -216,6 +216,28 @@ public sealed class RegistryStateTests : IAsyncLifetime
         await SendAsync(cluster, $"POST {Keks}/pii/deks", new { subject = "users-value" });
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task The_global_config_is_copied_unless_the_target_has_its_own(bool hasOwn)
+    {
+        await SendAsync(_source, "PUT config", new { compatibility = "FULL", normalize = true });
+        await SendAsync(_source, "PUT config/users-value", new { compatibilityGroup = "major" });
+        await SendAsync(_source, "POST subjects/users-value/versions", new { schema = "\"string\"" });
+        if (hasOwn)
+            await SendAsync(_target, "PUT config", new { compatibility = "NONE" });
+        using var sync = new SchemaSync(new($"{_source.RegistryUrl}"), new($"{_target.RegistryUrl}"), 200_000, "move")
+        {
+            CopiesConfigs = true,
+        };
+
+        var result = await sync.RunAsync(SchemaWork.Import, default);
+
+        Assert.Equal(hasOwn, await SendAsync(_source, "GET config") != await SendAsync(_target, "GET config"));
+        Assert.Equal(hasOwn, result.Divergences.Exists(text => text.Contains("keeps its global config")));
+        Assert.Contains("major", await SendAsync(_target, "GET config/users-value"));
+    }
+
     private static Task<string> CreateKekAsync(BackupCluster cluster, string secret) => SendAsync(
         cluster, $"POST {Keks}",
         new { name = "pii", kmsType = "local-kms", kmsKeyId = "pii", kmsProps = new { secret }, shared = true });

@@ -54,6 +54,22 @@ public sealed class SecuredLinkTests(CliCluster cli, ClusterPair clusters, Secur
     }
 
     [Fact]
+    public async Task A_user_of_a_mirror_topic_is_reported_until_the_target_has_a_password_for_it()
+    {
+        await using var root = new AdminClient(ClientOf(RootLogin));
+        await root.CreateTopicsAsync([new NewTopic(Name, 1, 1)]).ThrowIfAnyFailed();
+        await CreateUserAsync(root, [.. Allow(AclResourceType.Topic, Name, AclOperation.Read)]);
+        var check = $"no password or API key in the target: {Name}.";
+        await using var link = new RunningLink(Name, secured.BootstrapServers, Target.Client,
+            [$"topics={Name}", .. File.ReadLines(RootLogin).Select(line => $"source.cluster.{line}")]);
+        await UntilDescribedAsync(check);
+
+        await Target.Admin.SetScramPasswordAsync(Name, Password);
+
+        await Eventually.AssertAsync(async () => Assert.DoesNotContain(check, (await RunAsync("describe")).Output));
+    }
+
+    [Fact]
     public async Task A_link_that_sees_no_group_is_reported_by_the_check_and_cannot_be_promoted()
     {
         await using var root = new AdminClient(ClientOf(RootLogin));

@@ -1,0 +1,41 @@
+using System.Diagnostics.Metrics;
+using Platform.Tests.Backups;
+using Platform.Tests.Cli;
+
+namespace Platform.Tests.Links;
+
+[Trait("Suite", "Slow")]
+public sealed class LinkMetricsTests(CliFolder cli, ClusterPair clusters) : LinkTestBase(cli, clusters)
+{
+    [Fact]
+    public async Task A_paused_mirror_has_its_state_and_its_lag_as_metrics()
+    {
+        await Source.CreateTopicAsync(Name);
+        await using var link = StartLink();
+        await UntilEqualAsync();
+        Assert.Equal(0, (await RunAsync("pause")).ExitCode);
+        await Eventually.TrueAsync(() => Measure().Contains($"kafka_connect_link_mirror_state {Name} PAUSED {Name} 1"));
+
+        await SendAsync("a", "b");
+
+        await Eventually.TrueAsync(() => Measure().Contains($"kafka_connect_link_mirror_lag {Name} {Name} 2"));
+        Assert.Contains($"kafka_connect_link_problems {Name} 0 0", Measure());
+    }
+
+    /// <summary>A line for each series, with its name, the values of its labels, and its value.</summary>
+    private static List<string> Measure()
+    {
+        var lines = new List<string>();
+        using var listener = new MeterListener();
+        listener.InstrumentPublished = (instrument, _) =>
+        {
+            if (instrument.Meter.Name == "Platform.Links")
+                listener.EnableMeasurementEvents(instrument);
+        };
+        listener.SetMeasurementEventCallback<long>((instrument, value, labels, _) =>
+            lines.Add($"{instrument.Name} {string.Join(' ', labels.ToArray().Select(label => label.Value))} {value}"));
+        listener.Start();
+        listener.RecordObservableInstruments();
+        return lines;
+    }
+}
