@@ -23,6 +23,9 @@ public sealed partial class ClusterLinkConnector : SourceConnector
     internal static readonly ConfigKey<string?> SourceId = ConfigKey.OptionalString("expected.source.cluster.id",
         "The id that the source cluster must have. By default, the link accepts any other cluster.");
 
+    internal static readonly ConfigKey<bool> Validates = ConfigKey.Boolean(LinkCreation.ValidationConfig,
+        "Whether a change of the configs is rejected if the worker cannot connect to the source.", true);
+
     internal static readonly ConfigKey<IReadOnlyList<string>> Topics = ConfigKey.List("topics",
         "The topics to mirror, with * and ? as wildcards. A name that starts with _ needs a pattern that does.", "*");
 
@@ -32,6 +35,14 @@ public sealed partial class ClusterLinkConnector : SourceConnector
     internal static readonly ConfigKey<IReadOnlyList<string>> ExcludedConfigs =
         ConfigKey.List(
             "topic.config.sync.exclude", "The topic configs that the link leaves as they are in the target.");
+
+    internal static readonly ConfigKey<IReadOnlyList<string>> IncludedConfigs =
+        ConfigKey.List("topic.config.sync.include", "The topic configs that the link copies. The default is all. "
+            + "Those that decide which records a topic keeps are copied unless they are excluded.");
+
+    internal static readonly ConfigKey<int> ConfigSyncMs = ConfigKey.Int32("topic.config.sync.ms",
+        "Confluent's interval for topic configs. The link copies them with each refresh, about once a second.",
+        5000, min: 1);
 
     internal static readonly ConfigKey<int> ReplicationFactor = ConfigKey.Int32("replication.factor",
         "The replication factor of new mirror topics. -1 is that of the source, limited to the number of brokers.",
@@ -48,6 +59,9 @@ public sealed partial class ClusterLinkConnector : SourceConnector
 
     internal static readonly ConfigKey<bool> SyncsAcls = ConfigKey.Boolean(
         "acl.sync.enable", "Whether ACLs are copied.", true);
+
+    internal static readonly ConfigKey<long?> AclSyncMs = ConfigKey.OptionalInt64("acl.sync.ms",
+        "How often ACLs and quotas are copied. The default is metadata.sync.ms.", min: 100, max: int.MaxValue);
 
     internal static readonly ConfigKey<bool> ChecksLogins = ConfigKey.Boolean("credential.check.enable",
         "Whether the link reports the users with copied ACLs who have no password or API key in the target.", true);
@@ -150,6 +164,8 @@ public sealed partial class ClusterLinkConnector : SourceConnector
         await target.ListTopicsAsync(true, cancellation);
         if (!await new LinkAdmin(target).CanBeTargetAsync(cancellation))
             return LinkRules.TargetIsKafka;
+        if (!settings.Config.Get(Validates))
+            return null;
         try
         {
             await source.ListTopicsAsync(true, cancellation);

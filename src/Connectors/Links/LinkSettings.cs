@@ -24,6 +24,8 @@ internal sealed class LinkSettings
     private readonly IReadOnlyList<string> _topics;
     private readonly IReadOnlyList<string> _excludedTopics;
     private readonly IReadOnlyList<string> _excludedGroups;
+    private readonly IReadOnlyList<string> _excludedConfigs;
+    private readonly IReadOnlyList<string> _includedConfigs;
 
     /// <exception cref="ConfigException">A config is missing or invalid.</exception>
     public LinkSettings(PluginContext context)
@@ -32,7 +34,8 @@ internal sealed class LinkSettings
         _topics = Config.Get(ClusterLinkConnector.Topics);
         _excludedTopics = Config.Get(ClusterLinkConnector.ExcludedTopics);
         _excludedGroups = Config.Get(ClusterLinkConnector.ExcludedGroups);
-        ExcludedConfigs = Config.Get(ClusterLinkConnector.ExcludedConfigs);
+        _excludedConfigs = Config.Get(ClusterLinkConnector.ExcludedConfigs);
+        _includedConfigs = Config.Get(ClusterLinkConnector.IncludedConfigs);
         var services = Config.Get(ClusterLinkConnector.Services);
         if (services.Except([.. LinkCreation.AllServices, NoServices]).FirstOrDefault() is { } unknown)
             throw ClusterLinkConnector.Services.Invalid(unknown, $"Use {ServiceNames}");
@@ -62,8 +65,6 @@ internal sealed class LinkSettings
 
     /// <summary>Null if the link copies no schemas.</summary>
     public (SchemaRegistryOptions Source, SchemaRegistryOptions Target)? Registries { get; }
-
-    public IReadOnlyList<string> ExcludedConfigs { get; }
 
     public IReadOnlyList<LinkedService> Services { get; }
 
@@ -110,6 +111,9 @@ internal sealed class LinkSettings
 
     /// <summary>Identifies the link among those of all clusters, once the client has read the metadata.</summary>
     public string OwnerIn(AdminClient target) => $"{target.Cluster.Metadata.ClusterId}/{Link}";
+
+    public bool IncludesConfig(string name) => !_excludedConfigs.Contains(name)
+        && (_includedConfigs.Count == 0 || _includedConfigs.Contains(name) || InheritedConfigs.Names.Contains(name));
 
     public bool IncludesGroup(string group) => !_excludedGroups.Any(pattern => Matches(pattern, group));
 

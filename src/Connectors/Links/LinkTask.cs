@@ -105,8 +105,9 @@ internal sealed class LinkTask(PluginContext context) : SourceTask
         _hasSyncs = true;
         Start("group offsets", context.Config.Get(ClusterLinkConnector.OffsetSyncMs), groups.SyncAllAsync);
         var intervalMs = context.Config.Get(ClusterLinkConnector.MetadataSyncMs);
+        var aclIntervalMs = (int?)context.Config.Get(ClusterLinkConnector.AclSyncMs) ?? intervalMs;
         if (access is not null)
-            Start("ACLs and quotas", intervalMs, access.RunAsync);
+            Start("ACLs and quotas", aclIntervalMs, access.RunAsync);
         if (schemas is not null)
             Start("schemas", intervalMs, schemas.RunAsync);
         if (context.TaskId == 0)

@@ -111,7 +111,7 @@ internal sealed class MirrorSetup(LinkState state)
     }
 
     private List<AlterConfig> ChangesOf(LinkedTopic topic) => LinkRules.ConfigChanges(topic.Source!, topic.Target)
-        .Where(change => !Settings.ExcludedConfigs.Contains(change.Name))
+        .Where(change => Settings.IncludesConfig(change.Name))
         .Where(change => !_rejected.Contains((topic.Target.Metadata.Id, change))).ToList();
 
     private async Task<bool> SyncConfigsAsync(LinkedTopic topic, CancellationToken cancellation)

@@ -17,6 +17,7 @@ internal sealed record LinkCreation(string Name, string Source)
     public const string TargetRegistryConfig = "target.schema.registry.url";
     public const string KeySyncConfig = "encryption.key.sync.enable";
     public const string ServicesConfig = "services";
+    public const string ValidationConfig = "validate.link";
     public const string ReverseConfig = "reverse";
 
     /// <summary>The registry's configs move through its HTTP API, together with the schemas.</summary>

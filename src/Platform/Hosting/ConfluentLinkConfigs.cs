@@ -19,6 +19,7 @@ internal static class ConfluentLinkConfigs
         ["cluster.link.prefix"] = "",
         ["consumer.group.prefix.enable"] = "false",
         ["cluster.link.paused"] = "false",
+        ["mirror.start.offset.spec"] = "earliest",
     };
 
     private static readonly Dictionary<string, string> Alternatives = new()

@@ -220,6 +220,31 @@ public sealed class RestRouteTests(LinkSites sites) : IClassFixture<LinkSites>
             (await sites.SucceedAsync($"GET {config}")).GetProperty("value").GetString();
     }
 
+    [Fact]
+    public async Task The_sync_configs_of_confluents_document_apply()
+    {
+        await sites.Source.CreateTopicAsync("synced", 1, "segment.ms=70000", "flush.ms=70000", "retention.ms=70000");
+
+        await sites.SucceedAsync("POST ?link_name=synced", sites.LinkWith("topics=synced", "acl.sync.ms=1000",
+            "topic.config.sync.ms=1000", "topic.config.sync.include=segment.ms", "mirror.start.offset.spec=earliest"));
+
+        await sites.UntilStateAsync("synced", "synced", "ACTIVE");
+        await Eventually.AssertAsync(async () => Assert.Equal(["retention.ms", "segment.ms"],
+            (await sites.Target.DescribeConfigsAsync([ConfigResource.Topic("synced")]))[0].Entries
+                .Where(config => config.Value == "70000").Select(config => config.Name).Order()));
+        await sites.SucceedAsync("DELETE /synced?force=true");
+    }
+
+    [Fact]
+    public async Task A_link_without_validation_is_accepted_before_its_source_runs()
+    {
+        var body = sites.LinkWith($"bootstrap.servers=127.0.0.1:{Ports.Free()}");
+
+        var (status, _) = await sites.SendAsync("POST ?link_name=early&validate_link=false&validate_only=true", body);
+
+        Assert.Equal(204, status);
+    }
+
     [Theory]
     [InlineData("cluster.link.prefix=west-", "only the value '' for cluster.link.prefix")]
     [InlineData("consumer.offset.group.filters={}", "Use groups.exclude")]

@@ -1,6 +1,7 @@
 using Microsoft.AspNetCore.Mvc;
 using Platform.Api.Http;
 using Platform.Api.Kafka;
+using Platform.Operations.Admin;
 using Platform.Operations.Copying;
 
 namespace Platform.Api.RestProxy.V3.Links;
@@ -39,7 +40,8 @@ internal static class LinkEndpoints
 
     private static async Task<NoContentAnswer> CreateAsync(
         HttpContext context, ClusterGateway gateway, CallerLinks links, string clusterId,
-        [FromQuery(Name = "link_name")] string linkName, [FromQuery(Name = "validate_only")] bool validateOnly = false)
+        [FromQuery(Name = "link_name")] string linkName, [FromQuery(Name = "validate_only")] bool validateOnly = false,
+        [FromQuery(Name = "validate_link")] bool validateLink = true)
     {
         await ResourceLinks.ForAsync(context, gateway, clusterId);
         var request = await JsonBody.ReadAsync<CreateLinkRequest>(context);
@@ -54,7 +56,8 @@ internal static class LinkEndpoints
         }
         var connectors = await links.ConnectorsAsync(AclOperation.Alter, context.RequestAborted);
         var sourceId = request.SourceClusterId is { Length: > 0 } id ? id : request.RemoteClusterId;
-        var change = new LinkChange(request.Configs ?? [], validateOnly);
+        LinkConfigValue[] unvalidated = validateLink ? [] : [new(LinkCreation.ValidationConfig, "false")];
+        var change = new LinkChange([.. request.Configs ?? [], .. unvalidated], validateOnly);
         await connectors.CreateAsync(gateway.Admin, linkName, sourceId, change, context.RequestAborted);
         return NoContentAnswer.Instance;
     }
