@@ -70,7 +70,7 @@ internal sealed class LinkSettings
 
     public bool CopiesRegistryConfigs { get; }
 
-    /// <summary>Whether the link copies all topics, and its config does not say which services move with them.</summary>
+    /// <summary>Whether the link copies all topics, and its config does not name the services that move.</summary>
     public bool PredatesServices => _topics.Contains("*") && !Config.IsSet(ClusterLinkConnector.Services);
 
     /// <summary>0 if the link reserves no schema ids.</summary>

@@ -5,7 +5,7 @@ using Platform.Operations.Services;
 
 namespace Platform.Connectors.Links;
 
-/// <summary>Finds the applications that could not authenticate to the target. No API reads a password or a key.</summary>
+/// <summary>Finds the users who could not authenticate to the target. No API reads a password or a key.</summary>
 internal static class LoginCheck
 {
     /// <summary>Returns the problem, or null.</summary>

@@ -54,6 +54,12 @@ internal static class LinkRule
             yield return About(link, IncompleteId, $"Link {link.Name} does not copy everything. {first}{others}",
                 $"A failover would lack this. 'platform links describe {link.Name}' lists all problems.");
         }
+        else if (link.Handovers.FirstOrDefault(one => IsOverdue(one, link)) is { } handover)
+        {
+            yield return About(link, IncompleteId,
+                $"Link {link.Name} has stopped, but a service has not moved: {handover.Describe().Last()}",
+                $"If this cluster does not need that service, run 'platform links delete {link.Name}'.");
+        }
         var lagging = byState[MirrorState.Active].Where(mirror => mirror.LagMs > maxLag.TotalMilliseconds).ToList();
         if (lagging.Count > 0)
         {
@@ -66,6 +72,9 @@ internal static class LinkRule
     // Once all topics have stopped, the target no longer depends on the source.
     private static bool IsFollowing(LinkStatus link) =>
         link.IsRunning && (link.Mirrors.Count == 0 || link.ReadOnlyMirrors().Count > 0);
+
+    private static bool IsOverdue(HandoverStatus status, LinkStatus link) =>
+        !status.IsDone && link.Mirrors[0].NowMs - status.Handover.TimeMs > HandoverLog.ClaimMs;
 
     private static string TopicsOf(IEnumerable<MirrorStatus> mirrors) =>
         Words.Names(mirrors.Select(static mirror => mirror.Topic.Name));

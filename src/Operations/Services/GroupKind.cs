@@ -28,7 +28,7 @@ internal sealed record GroupKind(string Id, string Owner, string? NameConfig, pa
 
     public string DefaultName => Names[0];
 
-    /// <summary>What the groups and internal topics of a service's queries start with; null for another topic.</summary>
+    /// <summary>The prefix of the groups and topics of a service's queries; null for another topic.</summary>
     public static string? QueryPrefixOf(string commandTopic)
     {
         var suffix = TopicKinds.SqlCommands.DefaultName.Split('*')[1];

@@ -50,6 +50,26 @@ public sealed class LinkHealthTests(LinkSites sites) : IClassFixture<LinkSites>
     }
 
     [Fact]
+    public async Task A_stopped_link_is_incomplete_while_no_server_imports_its_queries()
+    {
+        await ReportAsync("unclaimed", 0, new PartitionReport(SourceEnd: 0, NowMs), problem: null);
+        var links = new LinkAdmin(sites.Target);
+        var link = (await links.ListAsync(default)).Single(one => one.Name == "unclaimed");
+        await links.FailOverAsync(link.Mirrors, default);
+        var copy = new HandedCopy("_standby.sql-commands.unclaimed.other", "other", []);
+        var handover = new Handover("id", "unclaimed", "queries", NowMs - (HourMs / 2), IsFailover: true, copy, [],
+            new Dictionary<string, IdlePeriod?>());
+        var log = new HandoverLog(sites.Target);
+        await log.CreateAsync(default);
+
+        await log.AppendAsync(new("id") { Handover = handover }, default);
+        Assert.Equal(["link-incomplete"], await RulesAboutAsync("unclaimed"));
+
+        await log.AppendAsync(new("id") { IsDone = true }, default);
+        Assert.Empty(await RulesAboutAsync("unclaimed"));
+    }
+
+    [Fact]
     public void The_first_copy_is_measured_from_the_log_start_offset_of_the_source()
     {
         var report = new LinkReport(0) { Partitions = [new(SourceEnd: 1100, CaughtUpMs: 0, SourceStart: 1000)] };
