@@ -29,7 +29,7 @@ internal sealed record HandedCopy(string Topic, string SourceTopic, IReadOnlyLis
 }
 
 /// <summary>Tells a service of the target that all mirror topics of a link have stopped, and what to import.</summary>
-/// <param name="Id">The id of the standby topic with the definitions.</param>
+/// <param name="Id">The id of the definitions' standby topic, and the number of its earlier handovers.</param>
 /// <param name="Link">The name of the link.</param>
 /// <param name="Service">The name of a <see cref="LinkedService"/>.</param>
 /// <param name="TimeMs">When the handover was written.</param>

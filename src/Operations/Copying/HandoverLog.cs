@@ -19,8 +19,8 @@ internal sealed record HandoverEntry(string Id)
     public bool? IsDone { get; init; }
 }
 
-/// <summary>The topic in which links hand their standby copies to the target's services. The first handover of a copy
-/// counts, and so does its first claim.</summary>
+/// <summary>The topic in which links hand their standby copies to the target's services. The first handover with an
+/// id counts, and so does its first claim.</summary>
 internal sealed class HandoverLog(AdminClient admin)
 {
     /// <summary>After this time, another server may replace one that has crashed during its import.</summary>
@@ -74,21 +74,27 @@ internal sealed class HandoverLog(AdminClient admin)
         if (link.Standbys.Count == 0 || !link.HasStopped)
             return;
         await CreateAsync(cancellation);
-        var earlier = await ReadAsync(cancellation);
+        var earlier = (await ReadAsync(cancellation)).Values.Select(status => status.Handover).ToList();
+        var createdMs = link.Mirrors.Select(mirror => mirror.Topic.CreatedMs).ToList();
         var topics = link.Mirrors.ToDictionary(mirror => mirror.Topic.Name, mirror => mirror.IdlePeriod);
         var isFailover = link.Mirrors.All(mirror => mirror.Topic.Stopped == MirrorTopic.FailedOver);
         foreach (var (topic, standby) in link.Standbys)
         {
             var service = LinkedService.Of(standby.Kind)!;
-            var id = $"{topic.Metadata.Id}";
-            if (standby.Kind != service.Definitions || earlier.ContainsKey(id))
+            // A copy can outlive its mirror topics, as after a drill. Later mirror topics need another handover.
+            var prefix = $"{topic.Metadata.Id}.";
+            var ofCopy = earlier.FindAll(one => one.Id.StartsWith(prefix, StringComparison.Ordinal));
+            if (standby.Kind != service.Definitions || ofCopy.Exists(one => one.TimeMs > createdMs.Min()))
                 continue;
+            var id = $"{prefix}{ofCopy.Count}";
             var progress = new List<HandedCopy>();
             foreach (var other in link.Standbys.Where(one => one.Standby.Kind == service.Progress))
                 progress.Add(await CopyOfAsync(other.Topic, other.Standby, cancellation));
             var definitions = await CopyOfAsync(topic, standby, cancellation);
             var nowMs = admin.Cluster.Options.TimeProvider.GetUtcNow().ToUnixTimeMilliseconds();
-            var handover = new Handover(id, link.Name, service.Name, nowMs, isFailover, definitions, progress, topics);
+            // With a slow clock, the handover would seem to be that of earlier topics, and would be repeated.
+            var timeMs = Math.Max(nowMs, createdMs.Max() + 1);
+            var handover = new Handover(id, link.Name, service.Name, timeMs, isFailover, definitions, progress, topics);
             await AppendAsync(new(id) { Handover = handover }, cancellation);
         }
     }
@@ -107,8 +113,14 @@ internal sealed class HandoverLog(AdminClient admin)
 
     private static void Apply(Dictionary<string, HandoverStatus> all, HandoverEntry? entry)
     {
-        if (entry?.Handover is { } handover)
-            all.TryAdd(entry.Id, new(handover));
+        if (entry?.Handover is { } handover && !all.ContainsKey(entry.Id))
+        {
+            // An earlier handover that no server has imported would bring back an outdated state.
+            var outdated = all.Where(one => one.Value.Handover.Definitions.Topic == handover.Definitions.Topic);
+            foreach (var (id, earlier) in outdated.ToList())
+                all[id] = earlier with { IsDone = true };
+            all[entry.Id] = new(handover);
+        }
         if (entry is null || !all.TryGetValue(entry.Id, out var status) || status.IsDone)
             return;
         var mayClaim = status.Claim is not { } held || held.Server == entry.Claim?.Server
