@@ -48,9 +48,15 @@ internal sealed class ServiceSync(LinkState state) : IAsyncDisposable
     /// <summary>It needs no source, and completes a failover whose command could not write the handovers.</summary>
     public async Task HandOverAsync(CancellationToken cancellation)
     {
+        if (state.IsFollowing)
+            _hasHandedOver = false;
         if (_hasHandedOver || state.IsFollowing || state.Standbys.Count == 0)
             return;
-        await new LinkAdmin(state.Target).HandOverAsync(Settings.Link, cancellation);
+        var links = await new LinkAdmin(state.Target).ListAsync(cancellation);
+        // The broker that responds may not know yet that the last topic has stopped.
+        if (links.Find(one => one.Name == Settings.Link) is not { HasStopped: true } link)
+            return;
+        await new HandoverLog(state.Target).HandOverAsync(link, cancellation);
         _hasHandedOver = true;
     }
 
