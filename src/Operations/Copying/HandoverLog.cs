@@ -76,7 +76,7 @@ internal sealed class HandoverLog(AdminClient admin)
         await CreateAsync(cancellation);
         var earlier = (await ReadAsync(cancellation)).Values.Select(status => status.Handover).ToList();
         var createdMs = link.Mirrors.Select(mirror => mirror.Topic.CreatedMs).ToList();
-        var topics = link.Mirrors.ToDictionary(mirror => mirror.Topic.Name, mirror => mirror.IdlePeriod);
+        var topics = link.Mirrors.ToDictionary(mirror => mirror.Topic.Name, IdlePeriodOf);
         var isFailover = link.Mirrors.All(mirror => mirror.Topic.Stopped == MirrorTopic.FailedOver);
         foreach (var (topic, standby) in link.Standbys)
         {
@@ -98,6 +98,10 @@ internal sealed class HandoverLog(AdminClient admin)
             await AppendAsync(new(id) { Handover = handover }, cancellation);
         }
     }
+
+    // After the promotion of some topics, the source's queries can still read them and write to them.
+    private static IdlePeriod? IdlePeriodOf(MirrorStatus mirror) =>
+        mirror is { Topic.Stopped: MirrorTopic.Promoted, Lag: > 0 } ? null : mirror.IdlePeriod;
 
     private static HandoverEntry? Parse(ReadOnlyMemory<byte>? value)
     {
