@@ -22,7 +22,7 @@ internal sealed class ProgressCut(LinkState state)
         Dictionary<TopicPartition, long> progressEnds, bool needsAll, CancellationToken cancellation)
     {
         var nowMs = state.Settings.Context.Time.SteadyMs();
-        var partitions = await ListPartitionsAsync(cancellation);
+        var partitions = await ListPartitionsAsync(needsAll, cancellation);
         if (_pending is null || needsAll)
         {
             var recordEnds = await state.Source.OffsetsAsync(partitions, OffsetSpec.Latest, cancellation);
@@ -30,6 +30,12 @@ internal sealed class ProgressCut(LinkState state)
         }
         var mirrored = state.Mirrors.SelectMany(mirror => mirror.Partitions()).Intersect(partitions).ToList();
         var copied = await state.Target.OffsetsAsync(mirrored, OffsetSpec.Latest, cancellation);
+        // The later records of a stopped topic are not the source's.
+        foreach (var mirror in state.Mirrors.Where(mirror => mirror.IsStopped))
+        {
+            foreach (var partition in mirror.Partitions())
+                copied[partition] = mirror.SwitchOffsets.ElementAtOrDefault(partition.Partition);
+        }
         var lagging = partitions.FindAll(one => copied.GetValueOrDefault(one) < _pending.RecordEnds.GetValueOrDefault(one));
         if (lagging.Count == 0)
         {
@@ -43,9 +49,13 @@ internal sealed class ProgressCut(LinkState state)
     }
 
     // The last refresh can lack a topic that a connector has just created.
-    private async Task<List<TopicPartition>> ListPartitionsAsync(CancellationToken cancellation)
+    private async Task<List<TopicPartition>> ListPartitionsAsync(bool needsAll, CancellationToken cancellation)
     {
-        var stopped = state.Mirrors.Where(mirror => mirror.IsStopped).Select(mirror => mirror.Name);
+        // A connector of the source can outlast the failover of its topic, and must repeat what it has written since.
+        // The last topics of a link could never be promoted if they waited for those records.
+        var stopped = state.Mirrors
+            .Where(mirror => needsAll ? mirror.IsStopped : mirror.Stopped == MirrorTopic.Promoted)
+            .Select(mirror => mirror.Name);
         var notCopied = state.OtherTopics.Concat(stopped).ToHashSet();
         var topics = await state.Source.ListTopicsAsync(false, cancellation);
         return [.. topics.Where(topic => state.SourceTopics.IsSelected(topic.Name) && !notCopied.Contains(topic.Name))
