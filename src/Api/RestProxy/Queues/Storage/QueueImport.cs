@@ -17,6 +17,9 @@ internal sealed class QueueImport(
 {
     private const int MessagesPerCommand = 1_000;
 
+    /// <summary>An item of the handover. No queue can have this name.</summary>
+    private const string ReturningQueues = "returning queues";
+
     private const string IncompleteCopy = "No queue was moved, because the copy lacks records or a newer release "
         + "wrote them. Create each queue with the offset earliest.";
 
@@ -31,6 +34,8 @@ internal sealed class QueueImport(
     private static QueueMessage WithoutLease(QueueMessage message, long nowMs) =>
         message.IsHeld ? QueueState.Released(message, nowMs) : message;
 
+    private static (int Partition, long Offset) LocationOf(QueueMessage message) => (message.Partition, message.Offset);
+
     private async Task ImportAsync(Handover handover, ImportOnce once, CancellationToken cancellation)
     {
         var source = await ReplayAsync(handover.Definitions, cancellation);
@@ -40,7 +45,11 @@ internal sealed class QueueImport(
             return;
         }
         var moved = source.Queues.Values.Where(queue => !queue.Definition.IsDeleting)
-            .Where(queue => handover.Topics.ContainsKey(queue.Definition.Topic));
+            .Where(queue => handover.Topics.ContainsKey(queue.Definition.Topic)).ToList();
+        if (moved.Count == 0)
+            return;
+        await log.OpenAsync(cancellation);
+        await once(ReturningQueues, () => DeleteReturningAsync(moved, cancellation));
         foreach (var queue in moved.OrderBy(static queue => queue.Definition.Name, StringComparer.Ordinal))
             await once(queue.Definition.Name, () => ImportAsync(queue, handover, cancellation));
     }
@@ -65,12 +74,21 @@ internal sealed class QueueImport(
         return table;
     }
 
+    // A queue with the same id has moved away and now returns. A repeated import must not delete it again, because
+    // its share group has passed the messages that workers have received since the first attempt.
+    private async Task<string?> DeleteReturningAsync(List<QueueState> moved, CancellationToken cancellation)
+    {
+        await log.RefreshAsync(cancellation);
+        foreach (var queue in moved.Select(static one => one.Definition).Where(one => log.Find(one.Name)?.Id == one.Id))
+            await log.TryExecuteAsync(queue, new DeleteQueue());
+        return null;
+    }
+
     // It uses only released commands, so proxies of an earlier release can follow.
     private async Task<string?> ImportAsync(QueueState source, Handover handover, CancellationToken cancellation)
     {
         var image = source.ToImage();
         var queue = image.Definition;
-        await log.OpenAsync(cancellation);
         await log.RefreshAsync(cancellation);
         var existing = log.Find(queue.Name);
         if (existing is not null && existing.Id != queue.Id)
@@ -78,13 +96,15 @@ internal sealed class QueueImport(
             return $"The queue {queue.Name} and its {Words.Count(source.Messages.Count, "unfinished message")} were "
                 + "not moved, because this cluster has its own queue of that name.";
         }
-        // With the same id, it is from an interrupted import, or it has moved away and now returns.
-        if (existing is not null)
-            await log.TryExecuteAsync(queue, new DeleteQueue());
+        // An interrupted import has not disabled this webhook yet, and the definition removes the mark that holds it.
+        if (existing is { IsDeleting: true })
+            await log.ExecuteAsync(queue, new SetWebhook());
         var redriven = await RedrivenAsync(queue, image.Redriven, handover, cancellation);
         var define = new DefineQueue(queue.Topic, queue.Policy, redriven, image.NextOffsets, queue.DetectsJson);
         await log.ExecuteAsync(queue, define);
-        var messages = source.Messages.All.Select(message => WithoutLease(message, log.NowMs));
+        var present = log.Read(queue, static state => state.Messages.All.Select(LocationOf).ToHashSet());
+        var messages = source.Messages.All.Where(message => !present.Contains(LocationOf(message)))
+            .Select(message => WithoutLease(message, log.NowMs));
         foreach (var chunk in messages.Chunk(MessagesPerCommand))
             await log.ExecuteAsync(queue, new AdmitMessages(chunk));
         // The admitted messages have moved these offsets back.
