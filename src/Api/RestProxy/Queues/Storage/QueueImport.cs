@@ -3,6 +3,7 @@ using Platform.Api.Kafka;
 using Platform.Api.RestProxy.Queues.Delivery;
 using Platform.Api.RestProxy.Queues.State;
 using Platform.Client;
+using Platform.Client.Admin;
 using Platform.Operations;
 using Platform.Operations.Copying;
 using Platform.Operations.Monitoring;
@@ -16,6 +17,12 @@ internal sealed class QueueImport(
     : BackgroundService
 {
     private const int MessagesPerCommand = 1_000;
+
+    /// <summary>Covers the clocks of several proxies, and the time between a dead letter and its command.</summary>
+    private const int LetterMarginMs = 2 * QueueState.ArchiveTimeoutMs;
+
+    /// <summary>How far back to look if retention has removed all dead letters.</summary>
+    private const long MaxLetterLagMs = TimeSpan.MillisecondsPerDay;
 
     /// <summary>An item of the handover. No queue can have this name.</summary>
     private const string ReturningQueues = "returning queues";
@@ -38,7 +45,7 @@ internal sealed class QueueImport(
 
     private async Task ImportAsync(Handover handover, ImportOnce once, CancellationToken cancellation)
     {
-        var source = await ReplayAsync(handover.Definitions, cancellation);
+        var (source, archived) = await ReplayAsync(handover.Definitions, cancellation);
         if (!source.IsComplete)
         {
             await once("", () => Task.FromResult<string?>(IncompleteCopy));
@@ -51,12 +58,21 @@ internal sealed class QueueImport(
         await log.OpenAsync(cancellation);
         await once(ReturningQueues, () => DeleteReturningAsync(moved, cancellation));
         foreach (var queue in moved.OrderBy(static queue => queue.Definition.Name, StringComparer.Ordinal))
-            await once(queue.Definition.Name, () => ImportAsync(queue, handover, cancellation));
+        {
+            await once(queue.Definition.Name, async () =>
+            {
+                await RestoreLostLettersAsync(queue, archived[queue.Definition.Id], handover, cancellation);
+                return await ImportAsync(queue, handover, cancellation);
+            });
+        }
     }
 
-    private async Task<QueueTable> ReplayAsync(HandedCopy copy, CancellationToken cancellation)
+    /// <summary>Also returns, by queue id, the messages that have become dead letters and were not redriven.</summary>
+    private async Task<(QueueTable Table, ILookup<long, ArchivedMessage> Archived)> ReplayAsync(
+        HandedCopy copy, CancellationToken cancellation)
     {
         var table = new QueueTable();
+        var archived = new Dictionary<(long QueueId, (int, long) Location), ArchivedMessage>();
         await foreach (var record in copy.ReadAsync(gateway.Admin.Cluster.Options, cancellation))
         {
             // Two tasks of a link can copy the same records.
@@ -64,14 +80,53 @@ internal sealed class QueueImport(
                 continue;
             try
             {
-                table.Apply(record.Offset, QueueLog.Parse(record.Value.GetValueOrDefault().Span));
+                var command = QueueLog.Parse(record.Value.GetValueOrDefault().Span);
+                foreach (var message in table.Apply(record.Offset, command) ?? [])
+                {
+                    if (command is SettleMessages { Action: SettleAction.Archive })
+                        archived[(command.QueueId, LocationOf(message))] = new(message, command.AtMs);
+                    else if (command is RedriveMessages)
+                        archived.Remove((command.QueueId, LocationOf(message)));
+                }
             }
             catch (JsonException)
             {
                 table.SkipTo(record.Offset + 1);
             }
         }
-        return table;
+        return (table, archived.ToLookup(static one => one.Key.QueueId, static one => one.Value));
+    }
+
+    // The copy of the queues can be ahead of a dead-letter topic's mirror. A message whose letter has not arrived
+    // becomes unfinished again, so that the next claim writes that letter.
+    private async Task RestoreLostLettersAsync(
+        QueueState source, IEnumerable<ArchivedMessage> archived, Handover handover, CancellationToken cancellation)
+    {
+        var queue = source.Definition;
+        var isCopied = handover.Topics.TryGetValue(queue.DeadLetters.Topic, out var period);
+        if (!isCopied || period == IdlePeriod.Always || !archived.Any())
+            return;
+        var end = await gateway.OffsetAsync(queue.DeadLetters, OffsetSpec.Latest, cancellation);
+        var last = end == 0 ? null : await deadLetters.MarkAsync(queue, end - 1);
+        // Earlier letters have arrived, and retention may have removed them.
+        var sinceMs = end == 0 ? 0 : last?.TimestampMs - LetterMarginMs ?? handover.TimeMs - MaxLetterLagMs;
+        var lost = archived.Where(one => one.AtMs >= sinceMs).Select(static one => one.Message)
+            .ToDictionary(LocationOf);
+        var first = OffsetSpec.ForTimestamp(Math.Max(0, sinceMs - LetterMarginMs));
+        var start = await gateway.OffsetAsync(queue.DeadLetters, first, cancellation);
+        await using var reader = new RangeReader(gateway.Admin.Cluster.Options);
+        await foreach (var record in reader.ReadAsync(queue.DeadLetters, start < 0 ? end : start, end, cancellation))
+        {
+            if (DeadLetterRecord.Parse(queue, record) is not { Original: var original })
+                continue;
+            var location = (original.TopicPartition.Partition, original.Offset);
+            // A redriven message also has an earlier letter.
+            if (lost.TryGetValue(location, out var message) && record.Offset > message.LetterOffset)
+                lost.Remove(location);
+        }
+        var nextId = source.ToImage().NextId;
+        foreach (var message in lost.Values)
+            source.Messages.Add(message with { Id = nextId++, DueMs = log.NowMs });
     }
 
     // A queue with the same id has moved away and now returns. A repeated import must not delete it again, because
@@ -150,4 +205,6 @@ internal sealed class QueueImport(
         await log.ExecuteAsync(queue, new MarkDeleting(false));
         return wasDisabled ? null : WaitingWebhook;
     }
+
+    private sealed record ArchivedMessage(QueueMessage Message, long AtMs);
 }
