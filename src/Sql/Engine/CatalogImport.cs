@@ -1,3 +1,5 @@
+using Platform.Client;
+using Platform.Client.Admin;
 using Platform.Operations;
 using Platform.Operations.Copying;
 using Platform.Sql.Catalog;
@@ -78,7 +80,7 @@ internal sealed class CatalogImport(SqlEngine engine, Handover handover, ImportO
                 ? $"The query {query.Id} is paused, as in the source. Run RESUME {query.Id} to continue."
                 : $"The query {query.Id} continues.";
         }
-        var cause = ObstacleOfRebuild(query, deployment, logs);
+        var cause = ObstacleOfRebuild(query, deployment, logs) ?? await FindCompactedInputAsync(query, cancellation);
         var hold = "The query was active when its source was lost, so its copied state and results can differ from "
             + $"its copied input. It is not rebuilt, because {cause ?? "that has not finished"}. Run RESUME {query.Id} "
             + $"to accept missing or repeated results, or REBUILD {query.Id} to compute them again.";
@@ -120,6 +122,22 @@ internal sealed class CatalogImport(SqlEngine engine, Handover handover, ImportO
         var hasLostInput = logs.Any(log => starts.GetValueOrDefault(log.Key) is var start
             && (start < log.Value.Start || start > log.Value.End));
         return hasLostInput ? "its input no longer has all records that it has read" : null;
+    }
+
+    // Compaction removes records without moving the log start offset. A table needs only the last one of each key.
+    private async Task<string?> FindCompactedInputAsync(QueryDefinition query, CancellationToken cancellation)
+    {
+        foreach (var stream in query.Sources.Where(static source => source.Kind == SourceKind.Stream))
+        {
+            var topic = ConfigResource.Topic(stream.Topic);
+            var configs = (await engine.Services.Admin.DescribeConfigsAsync([topic], cancellation: cancellation))[0];
+            if (configs.Error == ErrorCode.TopicAuthorizationFailed)
+                return $"the server needs DescribeConfigs on '{stream.Topic}' to rule out compaction";
+            KafkaException.ThrowIfError(configs.Error, $"configs of topic {stream.Topic}", configs.ErrorMessage);
+            if (configs.Entries.ValueOf("cleanup.policy").Contains("compact", StringComparison.Ordinal))
+                return $"compaction may have removed records of '{stream.Topic}' that it has read";
+        }
+        return null;
     }
 
     private List<string> TopicsOf(QueryDefinition query, QueryDeployment deployment)
