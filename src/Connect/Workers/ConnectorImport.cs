@@ -34,6 +34,9 @@ internal sealed class ConnectorImport(Worker worker)
     private static bool IsLink(ConnectorEntry connector) => ((string[])[LinkCreation.ConnectorClass, "ClusterLink"])
         .Contains(connector.Properties.GetValueOrDefault(ConnectorKeys.Class.Name, "").Trim().Split('.')[^1]);
 
+    private static bool IsSink(ConnectorEntry connector) =>
+        connector.Properties.ContainsKey("topics") || connector.Properties.ContainsKey("topics.regex");
+
     private static bool HasSameConfigs(ConnectorEntry left, ConnectorEntry right) =>
         left.Properties.ToHashSet().SetEquals(right.Properties);
 
@@ -99,7 +102,10 @@ internal sealed class ConnectorImport(Worker worker)
             offsets.TryAdd(partition, null);
         await worker.Offsets.WriteAsync(name, offsets, cancellation);
         var wasRunning = connector.Target == TargetState.Started;
-        var starts = wasRunning && handover.StartsExternalWork(worker.Context.Time.GetUtcNow().ToUnixTimeMilliseconds());
+        var mayStart = handover.StartsExternalWork(worker.Context.Time.GetUtcNow().ToUnixTimeMilliseconds());
+        // Without its offsets, a source that starts at the end of its input would skip records.
+        var lacksOffsets = !IsSink(connector) && offsets.Values.All(static offset => offset is null);
+        var starts = wasRunning && mayStart && !lacksOffsets;
         var target = ConfigRecords.Target(name, starts ? TargetState.Started : TargetState.Stopped);
         await worker.WriteConfigAsync([target, ConfigRecords.Connector(name, connector.Properties)], cancellation);
 
@@ -107,6 +113,8 @@ internal sealed class ConnectorImport(Worker worker)
         var resume = $"Run 'platform connectors resume {name}'";
         if (starts)
             return $"The connector {name} continues. {Repeats}";
+        if (wasRunning && mayStart)
+            return $"The connector {name} is stopped, because the link has no offsets of it. {resume} to start anew.";
         return wasRunning
             ? $"The connector {name} is stopped, because it may still run in the source. {resume} once it has "
                 + $"stopped there. {Repeats}"

@@ -36,7 +36,8 @@ internal sealed class ProgressCut(LinkState state)
             foreach (var partition in mirror.Partitions())
                 copied[partition] = mirror.SwitchOffsets.ElementAtOrDefault(partition.Partition);
         }
-        var lagging = partitions.FindAll(one => copied.GetValueOrDefault(one) < _pending.RecordEnds.GetValueOrDefault(one));
+        var wanted = _pending.RecordEnds;
+        var lagging = partitions.FindAll(one => copied.GetValueOrDefault(one) < wanted.GetValueOrDefault(one));
         if (lagging.Count == 0)
         {
             var covered = _pending.ProgressEnds;

@@ -7,10 +7,11 @@ using Platform.Operations.Services;
 
 namespace Platform.Connectors.Links;
 
-/// <summary>Keeps the standby copies of the source's services current, and hands them over at the end (ADR 48).</summary>
+/// <summary>Keeps the standby copies of the source's services current, and hands them over (ADR 48).</summary>
 internal sealed class ServiceSync(LinkState state) : IAsyncDisposable
 {
     private const string Subject = "services";
+    private const int ProbeTimeoutMs = 3000;
 
     private readonly SemaphoreSlim _turn = new(1);
     private readonly StandbyCopier _copier = new(state);
@@ -45,7 +46,7 @@ internal sealed class ServiceSync(LinkState state) : IAsyncDisposable
         return problems.Count == 0 || state.Standbys.All(one => one.Kind != TopicKinds.Queues);
     }
 
-    /// <summary>It needs no source, and completes a failover whose command could not write the handovers.</summary>
+    /// <summary>Lets the target's services import the copies once all mirror topics have stopped.</summary>
     public async Task HandOverAsync(CancellationToken cancellation)
     {
         if (state.IsFollowing)
@@ -56,7 +57,8 @@ internal sealed class ServiceSync(LinkState state) : IAsyncDisposable
         // The broker that responds may not know yet that the last topic has stopped.
         if (links.Find(one => one.Name == Settings.Link) is not { HasStopped: true } link)
             return;
-        await new HandoverLog(state.Target).HandOverAsync(link, cancellation);
+        var isSourceLost = await IsSourceLostAsync(cancellation);
+        await new HandoverLog(state.Target).HandOverAsync(link, isSourceLost, cancellation);
         _hasHandedOver = true;
     }
 
@@ -68,6 +70,21 @@ internal sealed class ServiceSync(LinkState state) : IAsyncDisposable
 
     private static List<TopicPartition> PartitionsOf(TopicMetadata topic) =>
         [.. topic.Partitions.Select(partition => new TopicPartition(topic.Name, partition.Index))];
+
+    // In a drill, the source still runs its connectors and webhooks.
+    private async Task<bool> IsSourceLostAsync(CancellationToken cancellation)
+    {
+        await using var source = new AdminClient(Settings.Source with { DefaultApiTimeoutMs = ProbeTimeoutMs });
+        try
+        {
+            await source.DescribeClusterAsync(cancellation);
+            return false;
+        }
+        catch (KafkaException error)
+        {
+            return error.IsRetriable;
+        }
+    }
 
     private async Task<List<string>> SyncAsync(
         IReadOnlyList<LinkedService> services, bool isLast, CancellationToken cancellation)
@@ -86,8 +103,8 @@ internal sealed class ServiceSync(LinkState state) : IAsyncDisposable
                 {
                     var remedy = error.IsRetriable && error.Code != ErrorCode.InconsistentTopicId
                         ? ""
-                        : $" To continue without them, remove {service.Name} from the link's config {Subject}.";
-                    problems.Add($"The {service.Name} are not copied: {error.Message.TrimEnd('.')}.{remedy}");
+                        : $" To continue without it, remove it from the link's config {Subject}.";
+                    problems.Add($"The service {service.Name} is not copied: {error.Message.TrimEnd('.')}.{remedy}");
                 }
             }
             return problems;
@@ -178,7 +195,7 @@ internal sealed class ServiceSync(LinkState state) : IAsyncDisposable
     // A handover ignores the records that were copied after the failover, so no group offset may rely on them.
     private async Task ThrowIfStoppedAsync(CancellationToken cancellation)
     {
-        var sample = state.Mirrors.Where(mirror => !mirror.IsStopped).Take(1).Select(mirror => mirror.Metadata).ToList();
+        var sample = state.Mirrors.Where(one => !one.IsStopped).Take(1).Select(one => one.Metadata).ToList();
         if ((await MirrorTopic.ReadAsync(state.Target, sample, cancellation)).Exists(mirror => mirror.IsStopped))
             throw new KafkaException(ErrorCode.RequestTimedOut, "A topic was failed over during the copy");
     }

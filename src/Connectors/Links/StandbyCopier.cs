@@ -9,7 +9,7 @@ using Platform.Operations.Services;
 
 namespace Platform.Connectors.Links;
 
-/// <summary>Appends the records of service topics to their standby copies. A copy's last record is its progress.</summary>
+/// <summary>Appends the records of service topics to their copies. A copy's last record is its progress.</summary>
 internal sealed class StandbyCopier(LinkState state) : IAsyncDisposable
 {
     /// <summary>Well below the day for which the source keeps a tombstone by default.</summary>
@@ -70,9 +70,11 @@ internal sealed class StandbyCopier(LinkState state) : IAsyncDisposable
     private static KafkaException Outdated(StandbyTopic standby, string cause) => new(ErrorCode.InconsistentTopicId,
         $"The source's topic {standby.SourceTopic} {cause}. To copy it again, delete {standby.Name} in the target.");
 
-    private static string KeyOf(in ConsumeResult record) => Encoding.UTF8.GetString(record.Key.GetValueOrDefault().Span);
+    private static string KeyOf(in ConsumeResult record) =>
+        Encoding.UTF8.GetString(record.Key.GetValueOrDefault().Span);
 
-    private async Task<MirrorTopic> OpenAsync(StandbyTopic standby, TopicMetadata source, CancellationToken cancellation)
+    private async Task<MirrorTopic> OpenAsync(
+        StandbyTopic standby, TopicMetadata source, CancellationToken cancellation)
     {
         var identity = MirrorTopic.IdentityOf(source, state.Source.Cluster.Metadata.ClusterId);
         var layout = standby.Layout(state.Target, source.Partitions.Count, identity);
@@ -179,6 +181,6 @@ internal sealed class StandbyCopier(LinkState state) : IAsyncDisposable
         await sent.WaitAsync(cancellation);
     }
 
-    /// <summary>The next offset of the source. It is valid while the copy ends at <paramref name="TargetEnd"/>.</summary>
+    /// <summary>The source's next offset, valid while the copy ends at <paramref name="TargetEnd"/>.</summary>
     private sealed record Position(long Next, long TargetEnd, long SourceStart, long TimeMs);
 }

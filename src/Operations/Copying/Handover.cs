@@ -33,7 +33,7 @@ internal sealed record HandedCopy(string Topic, string SourceTopic, IReadOnlyLis
 /// <param name="Link">The name of the link.</param>
 /// <param name="Service">The name of a <see cref="LinkedService"/>.</param>
 /// <param name="TimeMs">When the handover was written.</param>
-/// <param name="IsFailover">Whether no topic was promoted, so that the source is taken to be lost.</param>
+/// <param name="IsFailover">Whether no topic was promoted, and the source is taken to be lost.</param>
 /// <param name="Definitions">The copy to import.</param>
 /// <param name="Progress">The copies of the service's progress topics.</param>
 /// <param name="Topics">The former mirror topics, with the period in which each was known to end as it does.</param>

@@ -68,8 +68,8 @@ internal sealed class HandoverLog(AdminClient admin)
         async Task SendAsync(ProducerRecord record) => await producer.SendAsync(record, cancellation);
     }
 
-    /// <summary>Hands over the standby copies of a link whose mirror topics have all stopped. It can be repeated.</summary>
-    public async Task HandOverAsync(LinkStatus link, CancellationToken cancellation)
+    /// <summary>Hands over the standby copies once all mirror topics have stopped. It can be repeated.</summary>
+    public async Task HandOverAsync(LinkStatus link, bool isSourceLost, CancellationToken cancellation)
     {
         if (link.Standbys.Count == 0 || !link.HasStopped)
             return;
@@ -77,7 +77,7 @@ internal sealed class HandoverLog(AdminClient admin)
         var earlier = (await ReadAsync(cancellation)).Values.Select(status => status.Handover).ToList();
         var createdMs = link.Mirrors.Select(mirror => mirror.Topic.CreatedMs).ToList();
         var topics = link.Mirrors.ToDictionary(mirror => mirror.Topic.Name, IdlePeriodOf);
-        var isFailover = link.Mirrors.All(mirror => mirror.Topic.Stopped == MirrorTopic.FailedOver);
+        var isFailover = isSourceLost && link.Mirrors.All(mirror => mirror.Topic.Stopped == MirrorTopic.FailedOver);
         foreach (var (topic, standby) in link.Standbys)
         {
             var service = LinkedService.Of(standby.Kind)!;

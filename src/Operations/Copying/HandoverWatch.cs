@@ -10,7 +10,7 @@ internal delegate Task ImportOnce(string item, Func<Task<string?>> import);
 /// <summary>Imports the items of a handover. It must keep what the target has of its own.</summary>
 internal delegate Task ServiceImport(Handover handover, ImportOnce once, CancellationToken cancellation);
 
-/// <summary>Runs in each server of a service, and lets one of them import what a cluster link has handed over.</summary>
+/// <summary>Runs in each server of a service, and lets one of them import what a link has handed over.</summary>
 /// <param name="service">The service.</param>
 /// <param name="ownTopic">The name of the topic with this server's definitions.</param>
 /// <param name="admin">The server's own client.</param>

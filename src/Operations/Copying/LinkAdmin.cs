@@ -51,7 +51,8 @@ internal sealed record LinkStatus(string Name, IReadOnlyList<MirrorStatus> Mirro
             if (waiting.Count == 0)
                 return notes;
             return notes.Append(HasStopped
-                ? $"These services wait for the link's worker to hand them over: {string.Join(", ", waiting)}."
+                ? $"These services wait for the link's worker: {string.Join(", ", waiting)}. "
+                    + $"Without a worker, run 'platform links failover {Name}'."
                 : $"These services move when all topics have stopped: {string.Join(", ", waiting)}.");
         }
     }
@@ -156,26 +157,22 @@ internal sealed class LinkAdmin(AdminClient admin)
             mirror => MirrorTopic.Stop(MirrorTopic.FailedOver, mirror.EndOffsets, mirror.NowMs), cancellation);
         try
         {
-            foreach (var link in selected.Select(mirror => mirror.Topic.Link).Distinct())
-                await HandOverAsync(link, cancellation);
+            // A running link hands over by itself, because only its worker can find out whether the source is lost.
+            var names = selected.Select(mirror => mirror.Topic.Link).ToHashSet();
+            var links = await ListAsync(cancellation);
+            foreach (var link in links.Where(link => names.Contains(link.Name) && !link.IsRunning))
+                await new HandoverLog(admin).HandOverAsync(link, isSourceLost: true, cancellation);
         }
         catch (KafkaException)
         {
-            // The topics are writable. The link's worker hands over too, and its status shows what waits.
+            // The topics are writable, and the link's status shows which services wait.
         }
-    }
-
-    /// <summary>Lets the target's services import the standby copies, if all topics of the link have stopped.</summary>
-    public async Task HandOverAsync(string link, CancellationToken cancellation)
-    {
-        if ((await ListAsync(cancellation)).Find(status => status.Name == link) is { } found)
-            await new HandoverLog(admin).HandOverAsync(found, cancellation);
     }
 
     /// <summary>Removes what remains of a link after its connector. Read-only mirror topics stay as they are.</summary>
     public async Task ForgetAsync(LinkStatus link, CancellationToken cancellation)
     {
-        await new HandoverLog(admin).HandOverAsync(link, cancellation);
+        await new HandoverLog(admin).HandOverAsync(link, isSourceLost: false, cancellation);
         // The copies have secrets. They stay as long as a failover or an import can need them.
         if (link.Standbys.Count > 0 && (link.Mirrors.Count == 0 || (link.HasStopped && link.IsImported)))
             await admin.DeleteTopicsAsync([.. link.Standbys.Select(one => one.Topic.Name)], cancellation);

@@ -9,7 +9,7 @@ using Platform.Streams.Runtime;
 
 namespace Platform.Sql.Engine;
 
-/// <summary>Continues the catalog of another cluster. The link has copied the topics and groups of its queries.</summary>
+/// <summary>Continues the catalog of another cluster. The link has copied its queries' topics and groups.</summary>
 internal sealed class CatalogImport(SqlEngine engine, Handover handover, ImportOnce once)
 {
     private const string LostCommands = "The source's command topic has lost records, so later statements are missing.";
@@ -145,7 +145,8 @@ internal sealed class CatalogImport(SqlEngine engine, Handover handover, ImportO
         var application = deployment.ApplicationId;
         var internalTopics = handover.Topics.Keys
             .Where(topic => topic.StartsWith($"{application}-", StringComparison.Ordinal));
-        return [.. internalTopics.Union([PositionTopic.NameOf(application), query.Sink.Topic, .. InputsOf(deployment)])];
+        string[] required = [PositionTopic.NameOf(application), query.Sink.Topic, .. InputsOf(deployment)];
+        return [.. internalTopics.Union(required)];
     }
 
     private async Task<Dictionary<TopicPartition, LogRange>> ReadInputsAsync(

@@ -50,7 +50,7 @@ internal sealed class DevSite(PlatformProcess process) : IAsyncDisposable
         var end = (await Admin.ListOffsetsAsync(specs, readCommitted: true))[partition].Offset;
         await using var reader = new RangeReader(Admin.Cluster.Options);
         return await reader.ReadAsync(partition, 0, end, default)
-            .Select(record => record.Key is null ? TextOf(record.Value)! : $"{TextOf(record.Key)}={TextOf(record.Value)}")
+            .Select(one => one.Key is null ? TextOf(one.Value)! : $"{TextOf(one.Key)}={TextOf(one.Value)}")
             .ToListAsync();
     }
 

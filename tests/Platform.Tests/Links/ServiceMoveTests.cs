@@ -109,15 +109,17 @@ public sealed class ServiceMoveTests : IAsyncLifetime
         var output = await _second.LinksAsync("failover move");
 
         Assert.Contains("computes its table again", output);
-        Assert.Contains("its stream would then have each record twice", await _second.SqlAsync("SHOW QUERIES EXTENDED;"));
+        Assert.Contains("would then have each record twice", await _second.SqlAsync("SHOW QUERIES EXTENDED;"));
         await _second.ProduceAsync("clicks", ["""{"page":"a"}"""]);
         var expected = (await _second.ReadAsync("clicks")).CountBy(click => $"{JsonNode.Parse(click)!["page"]}")
             .Select(page => $$"""{{page.Key}}={"N":{{page.Value}}}""").Order().ToArray();
         await Eventually.EqualAsync(expected, () => TotalsAsync(_second));
     }
 
-    [Fact]
-    public async Task A_promotion_starts_no_webhook_or_connector_and_replaces_nothing_of_the_target()
+    [Theory]
+    [InlineData("promote move --allow-inexact-offsets")]
+    [InlineData("failover move")]
+    public async Task With_a_running_source_no_webhook_or_connector_starts_and_nothing_is_replaced(string command)
     {
         await StartQueueAsync();
         await StartSinkAsync();
@@ -127,7 +129,7 @@ public sealed class ServiceMoveTests : IAsyncLifetime
         await _second.LinkToAsync(_first, "move", "--exclude dlq.work -s services=queues,connectors");
         await UntilCopiedAsync(_second, "move");
 
-        var output = await _second.LinksAsync("promote move --allow-inexact-offsets");
+        var output = await _second.LinksAsync(command);
 
         Assert.Contains("2 unfinished messages were not moved, because this cluster has its own queue", output);
         Assert.Equal("own", $"{(await _second.QueueAsync("GET work"))!["topic_name"]}");
@@ -194,7 +196,7 @@ public sealed class ServiceMoveTests : IAsyncLifetime
     private static async Task StopSinkAsync(DevSite site)
     {
         await site.ConnectAsync("PUT sink/stop");
-        await Eventually.TrueAsync(async () => (await site.Admin.DescribeGroupAsync("connect-sink")).Members.Count == 0);
+        await Eventually.TrueAsync(async () => (await site.Admin.DescribeGroupAsync("connect-sink")).Members is []);
     }
 
     // The messages are acknowledged, in flight, delayed, dead and new.

@@ -1,3 +1,4 @@
+using Platform.Client;
 using Platform.Connectors.Links;
 using Platform.Operations.Copying;
 
@@ -8,7 +9,8 @@ internal static class CutoverCommands
 {
     private static readonly TimeSpan CheckInterval = TimeSpan.FromMilliseconds(500);
 
-    private static readonly TimeSpan ImportTimeout = TimeSpan.FromSeconds(20);
+    private static readonly TimeSpan ImportTimeout = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan HandoverTimeout = TimeSpan.FromSeconds(20);
 
     private static readonly Option<bool> DryRun = new("--dry-run") { Description = "Only show what would happen." };
 
@@ -61,14 +63,30 @@ internal static class CutoverCommands
         AdminClient admin, ParseResult parsed, LinkStatus link, CancellationToken cancellation)
     {
         var deadline = DateTimeOffset.UtcNow + ImportTimeout;
+        var workerDeadline = DateTimeOffset.UtcNow + HandoverTimeout;
         while (link.Standbys.Count > 0 && !parsed.GetValue(DryRun) && DateTimeOffset.UtcNow < deadline)
         {
             await Task.Delay(CheckInterval, cancellation);
             link = (await new LinkAdmin(admin).ListAsync(cancellation)).Find(one => one.Name == link.Name) ?? link;
             if (!link.HasStopped || link.IsImported)
                 break;
+            // The link's worker may have just stopped.
+            if (link.Handovers.Count == 0 && (!link.IsRunning || DateTimeOffset.UtcNow > workerDeadline))
+                await TryHandOverAsync(admin, link, cancellation);
         }
         return [.. link.ServiceNotes];
+    }
+
+    private static async Task TryHandOverAsync(AdminClient admin, LinkStatus link, CancellationToken cancellation)
+    {
+        try
+        {
+            await new HandoverLog(admin).HandOverAsync(link, isSourceLost: true, cancellation);
+        }
+        catch (KafkaException)
+        {
+            // The topics are writable, and the notes say which services wait.
+        }
     }
 
     private static async Task PromoteAsync(
