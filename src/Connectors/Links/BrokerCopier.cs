@@ -30,6 +30,7 @@ internal sealed class BrokerCopier(LinkState state, int broker)
     };
 
     private readonly MirrorWriter _writer = new(state.Target.Cluster);
+    private readonly TombstoneGuard _tombstones = new(state);
 
     /// <summary>
     /// A full response ends early, so the next full fetch starts after the partitions that it has served.
@@ -41,6 +42,12 @@ internal sealed class BrokerCopier(LinkState state, int broker)
     public async Task CopyOnceAsync(CancellationToken cancellation)
     {
         var partitions = TakePartitions();
+        if (await _tombstones.TakeAdmittedAsync() is var (admitted, last))
+        {
+            using (last)
+                await _writer.AppendAsync(new() { [admitted] = last }, cancellation);
+            return;
+        }
         if (partitions.Count == 0)
         {
             await Task.Delay(TimeSpan.FromMilliseconds(IdleMs), state.Settings.Context.Time, cancellation);
@@ -80,11 +87,11 @@ internal sealed class BrokerCopier(LinkState state, int broker)
                     continue;
                 // A leader that is cut off from its cluster would respond without errors and without records.
                 // A new leader of the mirror may lack records, which no append would reveal while the source is idle.
-                if (continues && metadata.Partition(partition.Id)?.LeaderId == broker
-                    && partition.TargetLeaderEpoch == position.TargetLeaderEpoch)
-                    partitions.Add(partition);
-                else
+                if (!continues || metadata.Partition(partition.Id)?.LeaderId != broker
+                    || partition.TargetLeaderEpoch != position.TargetLeaderEpoch)
                     partition.Position = null;
+                else if (!_tombstones.Holds(partition))
+                    partitions.Add(partition);
             }
         }
         _rotation %= Math.Max(1, partitions.Count);
@@ -106,7 +113,8 @@ internal sealed class BrokerCopier(LinkState state, int broker)
         {
             if (!response.Partitions.TryGetValue(partition.Id, out var data))
                 continue;
-            if (IsUsable(partition, data, sentMs) && Read(partition, data, isEmpty) is { } copy)
+            if (IsUsable(partition, data, sentMs) && Read(partition, data, isEmpty) is { } copy
+                && _tombstones.Admits(partition, copy, cancellation))
                 copies[partition] = copy;
             if (data.Records.SizeInBytes > 0)
                 lastServed = index;
@@ -139,7 +147,7 @@ internal sealed class BrokerCopier(LinkState state, int broker)
         }
         if (data.DivergingEpoch is { EndOffset: >= 0 } diverging)
         {
-            Fail(partition, LinkRules.Divergence(partition.Id, diverging.EndOffset));
+            partition.Fail(LinkRules.Divergence(partition.Id, diverging.EndOffset));
             return false;
         }
         partition.SourceStart = Math.Max(partition.SourceStart, data.LogStartOffset);
@@ -148,7 +156,7 @@ internal sealed class BrokerCopier(LinkState state, int broker)
     }
 
     /// <summary>Returns null if there is nothing to append.</summary>
-    private FetchedCopy? Read(LinkedPartition partition, FetchResponse.PartitionData data, bool isResponseEmpty)
+    private static FetchedCopy? Read(LinkedPartition partition, FetchResponse.PartitionData data, bool isResponseEmpty)
     {
         var position = partition.Position!;
         var hasRecords = data.Records.SizeInBytes > 0;
@@ -163,14 +171,14 @@ internal sealed class BrokerCopier(LinkState state, int broker)
         }
         var copy = new FetchedCopy(position, data.Records.SizeInBytes);
         if (FindFailure(partition, copy, data, hasCompactedEnd) is { } failure)
-            Fail(partition, failure);
+            partition.Fail(failure);
         else if (!copy.Bytes.IsEmpty)
             return copy;
         copy.Dispose();
         return null;
     }
 
-    private string? FindFailure(
+    private static string? FindFailure(
         LinkedPartition partition, FetchedCopy copy, FetchResponse.PartitionData data, bool hasCompactedEnd)
     {
         var position = partition.Position!;
@@ -187,30 +195,11 @@ internal sealed class BrokerCopier(LinkState state, int broker)
         }
         if (copy.Overlaps)
             return $"The source of {partition.Id} was truncated: its batches differ below {position.TargetEnd}.";
-        if (!copy.IsCompacted || position.TargetEnd == 0 || !MayLackTombstones(partition))
-            return null;
-        return $"The mirror of {partition.Id} has lagged for longer than delete.retention.ms, "
-            + "and the source was compacted. The mirror may therefore have keys that are deleted in the source.";
-    }
-
-    // Compaction removes a value before its tombstone, which then stays for delete.retention.ms.
-    private bool MayLackTombstones(LinkedPartition partition)
-    {
-        var source = partition.Topic.Source!;
-        var retention = source.Configs.ValueOf("delete.retention.ms");
-        var lagMs = state.Settings.NowMs - Math.Max(partition.Report.CaughtUpMs, partition.Topic.Target.SwitchMs);
-        return source.IsCompacted && long.TryParse(retention, CultureInfo.InvariantCulture, out var retentionMs)
-            && lagMs >= retentionMs;
+        return null;
     }
 
     // Compaction can remove the last batches of a log. A slow read from remote storage also returns no records.
     private static bool CanEndWithoutBatch(MirrorTopic source) =>
         source.IsCompacted && !source.Configs.Any(
             config => config is { Name: "remote.storage.enable" or "confluent.tier.enable", Value: "true" });
-
-    private static void Fail(LinkedPartition partition, string cause)
-    {
-        partition.Topic.Fail(cause);
-        partition.Position = null;
-    }
 }

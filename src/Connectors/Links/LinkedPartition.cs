@@ -51,6 +51,13 @@ internal sealed class LinkedPartition(LinkedTopic topic, int index, PartitionRep
     /// <summary>The fetches in a row that returned no records although the source has more offsets.</summary>
     public int EmptyFetches { get; set; }
 
+    /// <summary>Whether the first copy can have passed a removed tombstone. See <see cref="TombstoneGuard"/>.</summary>
+    public bool HasUncheckedGaps
+    {
+        get => field && Report.CaughtUpMs == 0;
+        set;
+    }
+
     /// <summary>Why the last attempt to copy has failed.</summary>
     public string? Problem { get; set; }
 
@@ -78,9 +85,26 @@ internal sealed class LinkedPartition(LinkedTopic topic, int index, PartitionRep
     {
         lock (_lock)
         {
+            // An earlier task has copied these offsets, and its gaps are unknown.
+            if (_targetEnd < 0 && offset > 0)
+                HasUncheckedGaps = true;
             Volatile.Write(ref _targetEnd, offset);
             CheckGoal();
         }
+    }
+
+    /// <summary>Whether a mirror that ends at the offset counts as caught up.</summary>
+    public bool CatchesUpAt(long targetEnd)
+    {
+        lock (_lock)
+            return _goal is not { } goal || targetEnd >= goal.Offset;
+    }
+
+    /// <summary>Stops the whole topic, and gives up the partition.</summary>
+    public void Fail(string cause)
+    {
+        topic.Fail(cause);
+        Position = null;
     }
 
     private void CheckGoal()
