@@ -7,8 +7,8 @@ namespace Platform.Backup.Creating;
 internal sealed class BackupRun(AdminClient admin, IBackupStore store, BackupOptions options, IBackupProgress progress)
 {
     /// <summary>
-    /// Each round copies only what was written during the previous one, so two usually suffice. If many partitions are
-    /// compacted often, a round must be lucky to fall between their compactions.
+    /// Each round copies only what was written during the previous one, so two usually suffice. If records are
+    /// deleted often, a round must fall between two deletions.
     /// </summary>
     public const int MaxRounds = 40;
 
@@ -70,8 +70,11 @@ internal sealed class BackupRun(AdminClient admin, IBackupStore store, BackupOpt
             var manifest = await round.RunAsync(clusterId, cancellation);
             if (time.GetElapsedTime(started) > SlowRound)
                 slowRounds++;
-            if (!round.NeedsLaterCut || count == MaxRounds || slowRounds == MaxSlowRounds)
-                return manifest with { ClusterTopicIds = identity.Sample };
+            if (round.NeedsLaterCut && count < MaxRounds && slowRounds < MaxSlowRounds)
+                continue;
+            if (round.Uncopied is { } warning)
+                progress.Warn(warning);
+            return manifest with { ClusterTopicIds = identity.Sample };
         }
     }
 

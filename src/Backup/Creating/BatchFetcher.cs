@@ -18,6 +18,9 @@ internal sealed class FetchedBatches(BatchResponse? response) : IDisposable
     /// <summary>Compaction has removed records between the fetched position and <see cref="Next"/>.</summary>
     public bool IsCompacted { get; init; }
 
+    /// <summary>Those records were removed before the cut, which therefore has their replacements.</summary>
+    public bool GapsPredateCut { get; set; }
+
     /// <summary>The log no longer continues at the fetched position: retention has passed it, or the log was truncated.</summary>
     public bool IsPositionLost { get; init; }
 
@@ -41,15 +44,16 @@ internal sealed class BatchFetcher(PartitionLeader leader, bool isTiered)
     public FetchPosition RequestAt(LogPosition position) =>
         new(leader.Partition, position.Offset, leader.TopicId, leader.Epoch, position.LeaderEpoch);
 
-    /// <summary>Returns the batches of a shared response if they continue the copy up to its end, and else null.</summary>
-    public FetchedBatches? ReadRest(FetchResponse.PartitionData data, LogPosition position, long endOffset)
+    /// <summary>Returns the batches of a shared response, or null after an error.</summary>
+    public FetchedBatches? TryRead(FetchResponse.PartitionData data, LogPosition position, long endOffset)
     {
-        if (data.ErrorCode != ErrorCode.None || data.DivergingEpoch is { EndOffset: >= 0 })
+        if (IsPositionLost(data))
+            return new FetchedBatches(response: null) { IsPositionLost = true };
+        if (data.ErrorCode != ErrorCode.None)
             return null;
         try
         {
-            var fetched = ReadBatches(response: null, data.Records.Memory, position, endOffset);
-            return fetched.Next.Offset >= endOffset && !fetched.IsPositionLost ? fetched : null;
+            return ReadBatches(response: null, data.Records.Memory, position, endOffset);
         }
         catch (KafkaException error) when (error.Code == ErrorCode.CorruptMessage)
         {
@@ -78,7 +82,7 @@ internal sealed class BatchFetcher(PartitionLeader leader, bool isTiered)
     {
         if (!response.Partitions.TryGetValue(leader.Partition, out var data))
             throw Stalled(position);
-        if (data.ErrorCode == ErrorCode.OffsetOutOfRange || data.DivergingEpoch is { EndOffset: >= 0 })
+        if (IsPositionLost(data))
             return new FetchedBatches(response) { IsPositionLost = true };
         KafkaException.ThrowIfError(data.ErrorCode, $"fetch of {leader.Partition} at offset {position.Offset}");
         var fetched = ReadBatches(response, data.Records.Memory, position, endOffset);
@@ -94,7 +98,9 @@ internal sealed class BatchFetcher(PartitionLeader leader, bool isTiered)
         return new FetchedBatches(response) { Next = new LogPosition(endOffset, -1), IsCompacted = true };
     }
 
-    private FetchedBatches ReadBatches(BatchResponse? response, ReadOnlyMemory<byte> records, LogPosition position, long endOffset)
+    /// <summary>Validates the batches that start before <paramref name="endOffset"/>.</summary>
+    public FetchedBatches ReadBatches(
+        BatchResponse? response, ReadOnlyMemory<byte> records, LogPosition position, long endOffset)
     {
         if (records.Length > RecordBatchHeader.MagicPosition && records.Span[RecordBatchHeader.MagicPosition] < RecordBatchHeader.CurrentMagic)
             throw new BackupException($"{leader.Partition} has records in a message format from before Kafka 0.11. Leave the topic out with --exclude");
@@ -123,6 +129,9 @@ internal sealed class BatchFetcher(PartitionLeader leader, bool isTiered)
         }
         return new FetchedBatches(response) { Bytes = records[..bytes], Next = next, IsCompacted = isCompacted };
     }
+
+    private static bool IsPositionLost(FetchResponse.PartitionData data) =>
+        data.ErrorCode == ErrorCode.OffsetOutOfRange || data.DivergingEpoch is { EndOffset: >= 0 };
 
     private KafkaException Stalled(LogPosition position) =>
         new(ErrorCode.RequestTimedOut, $"the leader of {leader.Partition} returns no records at offset {position.Offset}");

@@ -16,6 +16,9 @@ internal sealed class CopyRound(CopyContext context, BackupOptions options, Earl
     /// <summary>Whether the copy lacks a part of the cut, which a later cut has or does not need.</summary>
     public bool NeedsLaterCut { get; private set; }
 
+    /// <summary>A warning about records that were deleted before the cut, and that no backup has; or null.</summary>
+    public string? Uncopied { get; private set; }
+
     private IEnumerable<PartitionCopy> RemainingCopies =>
         _copies.Where(copy => !_deletedTopics.ContainsKey(copy.Topic.Name));
 
@@ -23,7 +26,9 @@ internal sealed class CopyRound(CopyContext context, BackupOptions options, Earl
     {
         var snapshot = new ClusterSnapshot(context.Admin, options, context.Progress);
         var topics = await snapshot.ReadTopicsAsync(cancellation);
-        var (manifest, ranges) = await snapshot.ReadCutAsync(context.Number, clusterId, topics, cancellation);
+        var follower = new TailFollower(context.Admin, TailsOf(topics));
+        var (manifest, ranges) = await follower.FollowDuringAsync(
+            () => snapshot.ReadCutAsync(context.Number, clusterId, topics, cancellation), cancellation);
         var added = await snapshot.FindAddedAsync(topics, cancellation);
         if (earlier.HasLongerCopy(topics, ranges))
             earlier.LastTruncation = context.Number;
@@ -32,7 +37,7 @@ internal sealed class CopyRound(CopyContext context, BackupOptions options, Earl
             _copies.AddRange(topic.Partitions.Select(one =>
                 new PartitionCopy(context, topic, one, ranges[one], earlier.Find(topic, one.Partition))));
         }
-        await CopyAsync(manifest, cancellation);
+        await CopyAsync(manifest, follower.Tails, cancellation);
         _copies.ForEach(earlier.Remember);
         manifest = WithTopics(manifest);
         earlier.LastTruncation = manifest.LastTruncation;
@@ -49,15 +54,33 @@ internal sealed class CopyRound(CopyContext context, BackupOptions options, Earl
             else
                 context.Progress.Warn($"topic {name} is left out, because it was deleted during the backup");
         }
+        Uncopied = UncopiedRecords.Describe(earlier.Latest, manifest, topics);
         NeedsLaterCut = lost.Count > 0;
         List<string> missing = [.. snapshot.Missing, .. lost];
         return manifest with { Missing = missing.Count == 0 ? null : missing };
     }
 
-    private async Task CopyAsync(Manifest manifest, CancellationToken cancellation)
+    // Only the rest after an earlier round is small enough for memory.
+    private List<LogTail> TailsOf(List<SourceTopic> topics)
+    {
+        var tails = new List<LogTail>();
+        foreach (var topic in topics.Where(topic => topic.DeleteRetentionMs is not null))
+        {
+            foreach (var partition in topic.Partitions)
+            {
+                if (earlier.Find(topic, partition.Partition) is not { } copy || copy.CopiedAtMs != context.StartedMs)
+                    continue;
+                var fetcher = new BatchFetcher(new PartitionLeader(context.Admin, partition, topic.Id), topic.IsTiered);
+                tails.Add(new LogTail(fetcher, partition, new LogPosition(copy.EndOffset, copy.LeaderEpoch)));
+            }
+        }
+        return tails;
+    }
+
+    private async Task CopyAsync(Manifest manifest, IReadOnlyList<LogTail> tails, CancellationToken cancellation)
     {
         context.Progress.Begin("copying", _copies.Sum(copy => copy.RemainingOffsets));
-        var copying = CopyPartitionsAsync(cancellation);
+        var copying = CopyPartitionsAsync(tails, cancellation);
         while (true)
         {
             await copying.WaitAsync(CheckpointInterval, CancellationToken.None)
@@ -71,25 +94,35 @@ internal sealed class CopyRound(CopyContext context, BackupOptions options, Earl
         }
     }
 
-    private async Task CopyPartitionsAsync(CancellationToken cancellation)
+    private async Task CopyPartitionsAsync(IReadOnlyList<LogTail> tails, CancellationToken cancellation)
     {
+        var tailOf = tails.ToDictionary(tail => tail.Partition);
+        var followed = new Dictionary<PartitionCopy, FetchedBatches>();
+        foreach (var copy in _copies)
+        {
+            if (tailOf.TryGetValue(copy.Partition, out var tail) && copy.NextIn(tail) is { } next)
+                followed[copy] = next;
+        }
         // Compacted topics first: the longer they wait, the more likely a later record replaces one of the cut.
-        List<PartitionCopy> ordered = [.. _copies.OrderBy(copy => copy.Topic.DeleteRetentionMs is null)];
+        List<PartitionCopy> ordered =
+            [.. _copies.Except(followed.Keys).OrderBy(copy => copy.Topic.DeleteRetentionMs is null)];
         var large = await new SmallCopies(context.Admin, CopyPartitionAsync).RunAsync(ordered, cancellation);
         var concurrency = new ParallelOptions
         {
             MaxDegreeOfParallelism = ConcurrentPartitions,
             CancellationToken = cancellation,
         };
-        await Parallel.ForEachAsync(large, concurrency, (copy, token) => CopyPartitionAsync(copy, rest: null, token));
+        await Parallel.ForEachAsync(
+            followed, concurrency, (one, token) => CopyPartitionAsync(one.Key, one.Value, token));
+        await Parallel.ForEachAsync(large, concurrency, (copy, token) => CopyPartitionAsync(copy, next: null, token));
     }
 
-    private async ValueTask CopyPartitionAsync(PartitionCopy copy, FetchedBatches? rest, CancellationToken cancellation)
+    private async ValueTask CopyPartitionAsync(PartitionCopy copy, FetchedBatches? next, CancellationToken cancellation)
     {
         try
         {
             if (!_deletedTopics.ContainsKey(copy.Topic.Name))
-                await copy.RunAsync(rest, cancellation);
+                await copy.RunAsync(next, cancellation);
         }
         catch (TopicDeletedException)
         {

@@ -21,7 +21,7 @@ internal sealed class PartitionCopy
     private readonly PartitionRange _range;
     private long _endOffset;
 
-    /// <summary>Whether the current pass has met offsets that compaction has removed.</summary>
+    /// <summary>Whether the current pass has met offsets that compaction can have removed after the cut.</summary>
     private bool _hasGaps;
 
     /// <summary>Whether one of those can have been the tombstone of a record that this run has copied.</summary>
@@ -72,16 +72,23 @@ internal sealed class PartitionCopy
     private LogPosition Position => new(_entry.EndOffset, _entry.LeaderEpoch);
 
     /// <summary>Returns null unless the response to <see cref="NextFetch"/> has all remaining records.</summary>
-    public FetchedBatches? RestIn(FetchResponse.PartitionData data) => _fetcher.ReadRest(data, Position, _endOffset);
+    public FetchedBatches? RestIn(FetchResponse.PartitionData data)
+    {
+        var fetched = _fetcher.TryRead(data, Position, _endOffset);
+        return fetched is { IsPositionLost: false } && fetched.Next.Offset >= _endOffset ? fetched : null;
+    }
 
-    /// <param name="rest">The result of <see cref="RestIn"/>, or null to fetch the records.</param>
+    /// <summary>Returns the next batches, or null if the tail does not have them.</summary>
+    public FetchedBatches? NextIn(LogTail tail) => tail.Read(Position, _endOffset);
+
+    /// <param name="next">The batches that continue the copy, or null to fetch them.</param>
     /// <param name="cancellation">Stops the copy.</param>
-    public async Task RunAsync(FetchedBatches? rest, CancellationToken cancellation)
+    public async Task RunAsync(FetchedBatches? next, CancellationToken cancellation)
     {
         long? previousBytes = null;
         for (var restarts = 0; ; restarts++)
         {
-            var reason = await CopyAsync(restarts == 0 ? rest : null, cancellation);
+            var reason = await CopyAsync(restarts == 0 ? next : null, cancellation);
             var bytes = _entry.Files.Sum(file => file.Bytes);
             // Compaction removes a value before its tombstone, so two equal passes have missed none.
             if (reason is null && (!_mayLackTombstones || bytes == previousBytes))
@@ -96,8 +103,18 @@ internal sealed class PartitionCopy
         }
         _entry = _entry with { CopiedAtMs = _context.StartedMs };
         // Only a record that was committed after the cut can have replaced one that the cut needs.
-        if (_hasGaps && await OffsetAsync(OffsetSpec.Latest, cancellation) > _range.SettledOffset)
+        if (_hasGaps && await IsCompactedAsync(cancellation)
+            && await OffsetAsync(OffsetSpec.Latest, cancellation) > _range.SettledOffset)
             Loss = $"keys of topic {Topic.Name} that were compacted during the run (raise its min.compaction.lag.ms)";
+    }
+
+    // A restore or a link also leaves gaps, in place of markers. Compaction may have been enabled during the round.
+    private async Task<bool> IsCompactedAsync(CancellationToken cancellation)
+    {
+        if (Topic.DeleteRetentionMs is not null)
+            return true;
+        var configs = await _context.Admin.TopicConfigsAsync([Topic.Name], cancellation);
+        return !configs.TryGetValue(Topic.Name, out var own) || (Topic with { Configs = own }).DeleteRetentionMs >= 0;
     }
 
     private async Task RestartAsync(Restart? reason, CancellationToken cancellation)
@@ -127,13 +144,13 @@ internal sealed class PartitionCopy
     }
 
     // Returns null at the end offset, or the reason why the copied records cannot be continued.
-    private async Task<Restart?> CopyAsync(FetchedBatches? rest, CancellationToken cancellation)
+    private async Task<Restart?> CopyAsync(FetchedBatches? next, CancellationToken cancellation)
     {
         if (!NeedsFetch)
             return null;
         var position = Position;
         RecordFileWriter? file = null;
-        var nextFetch = rest is null ? _fetcher.FetchAsync(position, _endOffset, cancellation) : Task.FromResult(rest);
+        var nextFetch = next is null ? _fetcher.FetchAsync(position, _endOffset, cancellation) : Task.FromResult(next);
         try
         {
             while (nextFetch is not null)
@@ -141,6 +158,7 @@ internal sealed class PartitionCopy
                 using var fetched = await nextFetch;
                 if (fetched.IsPositionLost || (fetched.IsCompacted && !TryPassGap(hasOpenFile: file is not null)))
                     return new Restart(position.Offset, fetched.IsPositionLost);
+                _hasGaps |= fetched.IsCompacted && !fetched.GapsPredateCut;
                 // The broker serves the next fetch while this one is written.
                 nextFetch = fetched.Next.Offset < _endOffset ? _fetcher.FetchAsync(fetched.Next, _endOffset, cancellation) : null;
                 if (!fetched.Bytes.IsEmpty)
@@ -176,7 +194,6 @@ internal sealed class PartitionCopy
     // If compaction has removed a tombstone that no run saw, the value in an older file would return after a restore.
     private bool TryPassGap(bool hasOpenFile)
     {
-        _hasGaps = true;
         if (!hasOpenFile && _entry.Files.Count == 0)
             return true;
         var nowMs = _context.Admin.Cluster.Options.TimeProvider.GetUtcNow().ToUnixTimeMilliseconds();

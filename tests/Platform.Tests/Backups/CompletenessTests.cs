@@ -34,6 +34,67 @@ public sealed class CompletenessTests(CliFolder cli, ClusterPair clusters) : Bac
     }
 
     [Fact]
+    public async Task A_backup_is_complete_although_compaction_follows_every_cut()
+    {
+        await Source.CreateTopicAsync(Topic, 1, Compacted);
+        var balance = 0;
+        await Source.SendAsync(Record(Topic, 0, "0", "balance"));
+
+        await BackUpAsync(BackupRun.MaxRounds, async () =>
+        {
+            await Source.SendAsync(Record(Topic, 0, $"{++balance}", "balance"));
+            await CompactAsync(record => record.Key == "balance" && record.Value != $"{balance}");
+        });
+        await RestoreAsync();
+
+        // The first round has lost its value. The second has fetched the value of its cut before the compaction.
+        Assert.Equal(2, balance);
+        Assert.Equal("1", (await Target.ReadAsync(Topic)).Last(record => record.Key == "balance").Value);
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task A_gap_in_a_followed_log_is_harmless_only_if_it_was_found_before_the_cut(bool isBeforeCut)
+    {
+        await Source.CreateTopicAsync(Topic, 1, Compacted);
+        await Source.SendAsync(Record(Topic, 0, "old", "balance"));
+        await Source.SendAsync(Record(Topic, 0, "new", "balance"));
+        await CompactAsync(record => record.Value == "old");
+        var partition = new TopicPartition(Topic, 0);
+        var start = new LogPosition(0, -1);
+        var fetcher = new BatchFetcher(new PartitionLeader(Source.Admin, partition, Uuid.Zero), isTiered: false);
+        var tail = new LogTail(fetcher, partition, start);
+        var (_, data) = await new BatchReader(BatchFetcher.MaxBytes)
+            .ReadAsync(Source.Admin.Cluster, tail.NextFetch, whyEmpty: null, default);
+
+        Assert.True(tail.TryAppend(data, isBeforeCut));
+
+        using var fetched = tail.Read(start, endOffset: 1)!;
+        Assert.True(fetched.IsCompacted);
+        Assert.Equal(isBeforeCut, fetched.GapsPredateCut);
+    }
+
+    [Theory]
+    [InlineData("retention.ms=-1", 2, false)]
+    [InlineData("retention.ms=-1", 1, true)]
+    [InlineData("retention.ms=86400000", 2, true)]
+    public async Task Records_that_no_backup_has_are_reported_unless_their_readers_have_purged_them(
+        string retention, long committed, bool isReported)
+    {
+        await Source.CreateTopicAsync(Topic, 1, retention);
+        await SendAsync("copied");
+        await CreateAsync();
+        await SendAsync("deleted", "kept");
+        await CommitAsync(Source, committed);
+        await Source.Admin.DeleteRecordsAsync(new Dictionary<TopicPartition, long> { [new(Topic, 0)] = 2 });
+
+        var warning = $"written and deleted since backup 1 in these topics: {Topic}.";
+        Assert.Equal(isReported, (await CreateAsync()).Errors.Contains(warning, StringComparison.Ordinal));
+        Assert.DoesNotContain("written and deleted", (await CreateAsync()).Errors);
+    }
+
+    [Fact]
     public async Task A_group_that_purges_its_input_during_the_run_is_restored_at_the_remaining_records()
     {
         await Source.CreateTopicAsync(Topic);
@@ -55,7 +116,7 @@ public sealed class CompletenessTests(CliFolder cli, ClusterPair clusters) : Bac
         await SendAsync("b");
 
         var failure = await Assert.ThrowsAsync<BackupException>(
-            () => BackUpAsync(BackupRun.MaxRounds, ConsumeAndPurgeAsync));
+            () => BackUpAsync(BackupRun.MaxRounds, ConsumeAndPurgeAsync, warning: "written and deleted since backup 1"));
         await SucceedAsync($"backup prune {Folder} --keep 1");
 
         var problem = $"backup 2 is incomplete. It can lack records of topic {Topic} that were deleted during the run";
@@ -183,16 +244,16 @@ public sealed class CompletenessTests(CliFolder cli, ClusterPair clusters) : Bac
         await cluster.Admin.AlterGroupOffsetsAsync(Topic, offsets).ThrowIfAnyFailed();
     }
 
-    private async Task BackUpAsync(int disturbedCuts, Func<Task> afterCut)
+    private async Task BackUpAsync(int disturbedCuts, Func<Task> afterCut, string? warning = null)
     {
         using var store = new Backup.Stores.DirectoryStore(Folder);
         var options = new BackupOptions(new([Topic], [], []), "_schemas") { Keep = 1, Selection = $"--topic {Topic}" };
-        var run = new BackupRun(Source.Admin, store, options, new Disturbance(disturbedCuts, afterCut));
+        var run = new BackupRun(Source.Admin, store, options, new Disturbance(disturbedCuts, afterCut, warning));
         await Task.Run(() => run.RunAsync(default));
     }
 
     /// <summary>Acts between a cut and the first fetch.</summary>
-    private sealed class Disturbance(int times, Func<Task> action) : IBackupProgress
+    private sealed class Disturbance(int times, Func<Task> action, string? warning = null) : IBackupProgress
     {
         public void Begin(string phase, long totalWork)
         {
@@ -202,6 +263,7 @@ public sealed class CompletenessTests(CliFolder cli, ClusterPair clusters) : Bac
 
         public void Advance(long work, long bytes) => Assert.True(work >= 0);
 
-        public void Warn(string message) => Assert.Fail(message);
+        public void Warn(string message) =>
+            Assert.True(warning is not null && message.Contains(warning, StringComparison.Ordinal), message);
     }
 }
