@@ -18,7 +18,7 @@ internal sealed class RestoreCampaign(
     private readonly RestoredTopics _topics = new(brokers.Client);
     private readonly SlotRepair _repair = new(servers, bank, pipeline);
 
-    /// <summary>Throws at the first wrong result, or if more than a tenth of the backups fail.</summary>
+    /// <summary>Throws at the first wrong result, or at the end if a backup has failed.</summary>
     public static async Task RunAsync(int runs, int seed, string folder)
     {
         await using var postgres = await PostgresServer.StartAsync();
@@ -44,7 +44,7 @@ internal sealed class RestoreCampaign(
             Console.WriteLine($"  equal to PostgreSQL after {clock.Elapsed.TotalSeconds:F0} s");
         }
         Console.WriteLine($"{restored} of {runs} backups exited with 0, and each of those gave exact totals.");
-        Assert.True(restored * 10 >= runs * 9, "More than a tenth of the backups failed.");
+        Assert.True(restored == runs, "A backup has failed or was incomplete.");
     }
 
     private async Task<bool> RunOnceAsync(string backup, bool usesSlotCopy)
