@@ -1,9 +1,6 @@
 using Platform.Client;
 using Platform.Client.Admin;
 using Platform.Client.Network;
-using Platform.Operations.Copying;
-using Platform.Protocol.Messages;
-using Platform.Protocol.Records;
 
 namespace Platform.Connectors.Links;
 
@@ -12,32 +9,42 @@ namespace Platform.Connectors.Links;
 /// </summary>
 internal sealed class BrokerCopier(LinkState state, int broker)
 {
-    // With its headers, the response still fits a pooled buffer of 4 MiB.
-    private const int FetchBytes = (4 << 20) - (128 << 10);
+    // With its headers, the response still fits a pooled buffer of 2 MiB. Each thread caches such a buffer.
+    private const int FetchBytes = (2 << 20) - (128 << 10);
     private const int PartitionFetchBytes = 1 << 20;
     private const int MaxWaitMs = 500;
     private const int IdleMs = 100;
-    private const int EmptyFetchesUntilEnd = 3;
 
     /// <summary>During a longer pause between two fetches, a topic without an id could be replaced unnoticed.</summary>
     private const int MaxPauseMs = 3000;
 
-    private readonly BatchReader _reader = new(FetchBytes, MaxWaitMs)
+    /// <summary>One fetch for each round trip would limit a backlog to 20 MB/s at a latency of 100 ms.</summary>
+    private const int PipelinedFetches = 8;
+
+    /// <summary>The task can pause the copier only between two steps.</summary>
+    private const int MaxPipelineMs = 2000;
+
+    /// <summary>On a slower network, bandwidth is the limit, and queued fetches could time out.</summary>
+    private const int MinPipelineBytesPerMs = 2000;
+
+    /// <summary>It does not wait for records, because the broker serves the fetches of a connection in order.</summary>
+    private static readonly BatchReader BacklogReader = new(FetchBytes) { ReadsCommitted = true };
+
+    private readonly Lane _all = new(new BatchReader(FetchBytes, MaxWaitMs)
     {
         PartitionMaxBytes = PartitionFetchBytes,
         ReadsCommitted = true,
         Session = new BatchSession(),
-    };
+    }, index: 0, count: 1);
+
+    private readonly Lane[] _backlogLanes =
+        [.. Enumerable.Range(0, PipelinedFetches).Select(index => new Lane(BacklogReader, index, PipelinedFetches))];
 
     private readonly MirrorWriter _writer = new(state.Target.Cluster);
     private readonly TombstoneGuard _tombstones = new(state);
-
-    /// <summary>
-    /// A full response ends early, so the next full fetch starts after the partitions that it has served.
-    /// </summary>
-    private int _rotation;
-
     private long _lastRunMs;
+
+    private long SteadyMs => state.Settings.Context.Time.SteadyMs();
 
     public async Task CopyOnceAsync(CancellationToken cancellation)
     {
@@ -53,28 +60,41 @@ internal sealed class BrokerCopier(LinkState state, int broker)
             await Task.Delay(TimeSpan.FromMilliseconds(IdleMs), state.Settings.Context.Time, cancellation);
             return;
         }
-        var copies = new Dictionary<LinkedPartition, FetchedCopy>();
-        try
+        var startedMs = SteadyMs;
+        var (bytes, hasBacklog) = await CopyAsync(Send(_all, partitions, cancellation), cancellation);
+        if (hasBacklog && bytes > (SteadyMs - startedMs) * MinPipelineBytesPerMs)
+            await CopyBacklogAsync(cancellation);
+    }
+
+    // Only this loop touches the partitions, so the fetches in flight need no locks.
+    private async Task CopyBacklogAsync(CancellationToken cancellation)
+    {
+        var deadlineMs = SteadyMs + MaxPipelineMs;
+        var inFlight = new Queue<Fetch>();
+        var partitions = TakePartitions();
+        void SendNext(Lane lane)
         {
-            await FetchAsync(partitions, copies, cancellation);
-            await _writer.AppendAsync(copies, cancellation);
+            if (lane.Select(partitions) is { Count: > 0 } selected)
+                inFlight.Enqueue(Send(lane, selected, cancellation));
         }
-        catch (KafkaException error)
+        foreach (var lane in _backlogLanes)
+            SendNext(lane);
+        var lanes = inFlight.Count;
+        var fetchesWithoutBacklog = 0;
+        while (inFlight.TryDequeue(out var fetch))
         {
-            foreach (var partition in partitions.Where(partition => partition.Position?.SourceLeader == broker))
-                MirrorWriter.Release(partition, $"Broker {broker} of the source is unavailable: {error.Message}");
-        }
-        finally
-        {
-            foreach (var copy in copies.Values)
-                copy.Dispose();
+            var (_, hasBacklog) = await CopyAsync(fetch, cancellation);
+            partitions = TakePartitions();
+            fetchesWithoutBacklog = hasBacklog ? 0 : fetchesWithoutBacklog + 1;
+            if (fetchesWithoutBacklog < lanes && SteadyMs < deadlineMs)
+                SendNext(fetch.Lane);
         }
     }
 
     private List<LinkedPartition> TakePartitions()
     {
         var metadata = state.Source.Cluster.Metadata;
-        var nowMs = state.Settings.Context.Time.SteadyMs();
+        var nowMs = SteadyMs;
         var hasPaused = nowMs - _lastRunMs > MaxPauseMs;
         _lastRunMs = nowMs;
         var partitions = new List<LinkedPartition>();
@@ -94,32 +114,15 @@ internal sealed class BrokerCopier(LinkState state, int broker)
                     partitions.Add(partition);
             }
         }
-        _rotation %= Math.Max(1, partitions.Count);
-        return [.. partitions[_rotation..], .. partitions[.._rotation]];
+        return partitions;
     }
 
-    private async Task FetchAsync(
-        List<LinkedPartition> partitions, Dictionary<LinkedPartition, FetchedCopy> copies,
-        CancellationToken cancellation)
+    private Fetch Send(Lane lane, List<LinkedPartition> selected, CancellationToken cancellation)
     {
-        var connection = await state.Source.Cluster.ConnectAsync(
-            Destination.Node(broker), ConnectionUse.Fetch, cancellation);
+        var partitions = lane.Rotate(selected);
         var sentMs = state.Settings.NowMs;
-        using var response = await _reader.FetchAsync(connection, partitions.ConvertAll(PositionOf), cancellation);
-        var isEmpty = response.ThrottleTimeMs == 0
-            && response.Partitions.Values.All(static data => data.Records.SizeInBytes == 0);
-        var lastServed = -1;
-        foreach (var (index, partition) in partitions.Index())
-        {
-            if (!response.Partitions.TryGetValue(partition.Id, out var data))
-                continue;
-            if (IsUsable(partition, data, sentMs) && Read(partition, data, isEmpty) is { } copy
-                && _tombstones.Admits(partition, copy, cancellation))
-                copies[partition] = copy;
-            if (data.Records.SizeInBytes > 0)
-                lastServed = index;
-        }
-        _rotation += lastServed + 1;
+        var response = FetchAsync(lane.Reader, partitions.ConvertAll(PositionOf), cancellation);
+        return new Fetch(lane, partitions.ConvertAll(one => (one, one.Position!)), sentMs, response);
     }
 
     private static FetchPosition PositionOf(LinkedPartition partition)
@@ -129,77 +132,90 @@ internal sealed class BrokerCopier(LinkState state, int broker)
         return new(partition.Id, position.FetchOffset, topicId, position.SourceLeaderEpoch, position.LastEpoch);
     }
 
-    private static bool IsUsable(LinkedPartition partition, FetchResponse.PartitionData data, long sentMs)
+    private async Task<BatchResponse> FetchAsync(
+        BatchReader reader, List<FetchPosition> positions, CancellationToken cancellation)
     {
-        if (data.ErrorCode != ErrorCode.None)
-        {
-            var advice = data.ErrorCode == ErrorCode.TopicAuthorizationFailed ? " Allow Read on the topic." : "";
-            MirrorWriter.Release(
-                partition, $"The source rejects the fetch of {partition.Id}: {data.ErrorCode.Describe()}{advice}");
-            return false;
-        }
-        if (data.PreferredReadReplica >= 0)
-        {
-            MirrorWriter.Release(
-                partition, $"The source sends no records of {partition.Id}, but refers to a follower. "
-                + "Its replica.selector.class must let clients without a rack read from the leader.");
-            return false;
-        }
-        if (data.DivergingEpoch is { EndOffset: >= 0 } diverging)
-        {
-            partition.Fail(LinkRules.Divergence(partition.Id, diverging.EndOffset));
-            return false;
-        }
-        partition.SourceStart = Math.Max(partition.SourceStart, data.LogStartOffset);
-        partition.OnSourceEnd(data.HighWatermark, sentMs);
-        return true;
+        var connection = await state.Source.Cluster.ConnectAsync(
+            Destination.Node(broker), ConnectionUse.Fetch, cancellation);
+        return await reader.FetchAsync(connection, positions, cancellation);
     }
 
-    /// <summary>Returns null if there is nothing to append.</summary>
-    private static FetchedCopy? Read(LinkedPartition partition, FetchResponse.PartitionData data, bool isResponseEmpty)
+    private async Task<(int Bytes, bool HasBacklog)> CopyAsync(Fetch fetch, CancellationToken cancellation)
     {
-        var position = partition.Position!;
-        var hasRecords = data.Records.SizeInBytes > 0;
-        var lacksRecords = isResponseEmpty && data.LastStableOffset > position.FetchOffset;
-        partition.EmptyFetches = lacksRecords ? partition.EmptyFetches + 1 : 0;
-        var hasCompactedEnd = partition.EmptyFetches >= EmptyFetchesUntilEnd
-            && CanEndWithoutBatch(partition.Topic.Source!);
-        if (!hasRecords && !hasCompactedEnd && position.TargetEnd == position.FetchOffset)
-        {
-            partition.Problem = null;
-            return null;
-        }
-        var copy = new FetchedCopy(position, data.Records.SizeInBytes);
-        if (FindFailure(partition, copy, data, hasCompactedEnd) is { } failure)
-            partition.Fail(failure);
-        else if (!copy.Bytes.IsEmpty)
-            return copy;
-        copy.Dispose();
-        return null;
-    }
-
-    private static string? FindFailure(
-        LinkedPartition partition, FetchedCopy copy, FetchResponse.PartitionData data, bool hasCompactedEnd)
-    {
-        var position = partition.Position!;
+        var copies = new Dictionary<LinkedPartition, FetchedCopy>();
         try
         {
-            if (hasCompactedEnd)
-                copy.SkipTo(data.LastStableOffset);
-            else
-                copy.Read(data);
+            bool hasMore;
+            using (var response = await fetch.Response)
+                hasMore = Read(fetch, response, copies, cancellation);
+            await _writer.AppendAsync(copies, cancellation);
+            var bytes = copies.Values.Sum(copy => copy.Bytes.Length);
+            // A small response was not limited by its size. Its partitions have only received records meanwhile.
+            return (bytes, hasMore && bytes >= PartitionFetchBytes / 2);
         }
-        catch (CorruptRecordException error)
+        catch (KafkaException error)
         {
-            return $"The source of {partition.Id} cannot be read after offset {position.FetchOffset}: {error.Message}";
+            foreach (var (partition, _) in fetch.Partitions.Where(one => IsCurrent(one.Partition, one.Position)))
+                MirrorWriter.Release(partition, $"Broker {broker} of the source is unavailable: {error.Message}");
+            return (0, false);
         }
-        if (copy.Overlaps)
-            return $"The source of {partition.Id} was truncated: its batches differ below {position.TargetEnd}.";
-        return null;
+        finally
+        {
+            foreach (var copy in copies.Values)
+                copy.Dispose();
+        }
     }
 
-    // Compaction can remove the last batches of a log. A slow read from remote storage also returns no records.
-    private static bool CanEndWithoutBatch(MirrorTopic source) =>
-        source.IsCompacted && !source.Configs.Any(
-            config => config is { Name: "remote.storage.enable" or "confluent.tier.enable", Value: "true" });
+    /// <summary>Fills <paramref name="copies"/>, and returns whether the source has further records.</summary>
+    private bool Read(
+        Fetch fetch, BatchResponse response, Dictionary<LinkedPartition, FetchedCopy> copies,
+        CancellationToken cancellation)
+    {
+        // Only a fetch that has waited shows that the source has no batch for its last offsets.
+        var isEmpty = fetch.Lane == _all && response.ThrottleTimeMs == 0
+            && response.Partitions.Values.All(static data => data.Records.SizeInBytes == 0);
+        var hasMore = false;
+        var lastServed = -1;
+        foreach (var (index, (partition, position)) in fetch.Partitions.Index())
+        {
+            if (!IsCurrent(partition, position) || !response.Partitions.TryGetValue(partition.Id, out var data))
+                continue;
+            if (data.Records.SizeInBytes > 0)
+                lastServed = index;
+            if (!FetchResults.IsUsable(partition, data, fetch.SentMs))
+                continue;
+            var copy = FetchResults.Read(partition, data, isEmpty);
+            hasMore |= data.LastStableOffset > (copy?.Next ?? position).FetchOffset;
+            if (copy is not null && _tombstones.Admits(partition, copy, cancellation))
+                copies[partition] = copy;
+        }
+        fetch.Lane.Served += lastServed + 1;
+        return hasMore;
+    }
+
+    // While a fetch is in flight, its partition can be released, or move to another lane and be copied there.
+    private bool IsCurrent(LinkedPartition partition, CopyPosition position) =>
+        ReferenceEquals(partition.Position, position) && !_tombstones.Holds(partition);
+
+    private sealed record Fetch(
+        Lane Lane, List<(LinkedPartition Partition, CopyPosition Position)> Partitions, long SentMs,
+        Task<BatchResponse> Response);
+
+    /// <summary>A share of the partitions, with one fetch in flight.</summary>
+    private sealed class Lane(BatchReader reader, int index, int count)
+    {
+        public BatchReader Reader => reader;
+
+        /// <summary>A full response ends early, so the next fetch starts after its last partition.</summary>
+        public int Served { get; set; }
+
+        public List<LinkedPartition> Select(List<LinkedPartition> all) =>
+            [.. all.Where((_, position) => position % count == index)];
+
+        public List<LinkedPartition> Rotate(List<LinkedPartition> partitions)
+        {
+            Served %= partitions.Count;
+            return [.. partitions[Served..], .. partitions[..Served]];
+        }
+    }
 }

@@ -7,7 +7,7 @@ using static Platform.Tests.Backups.BackupCluster;
 
 namespace Platform.Tests.Links;
 
-/// <summary>A first copy takes several fetches, and longer than a short delete.retention.ms.</summary>
+/// <summary>A first copy takes several fetches, and can take longer than delete.retention.ms.</summary>
 [Trait("Suite", "Slow")]
 public sealed class FirstCopyTests(CliFolder cli, ClusterPair clusters) : LinkTestBase(cli, clusters)
 {
@@ -15,6 +15,21 @@ public sealed class FirstCopyTests(CliFolder cli, ClusterPair clusters) : LinkTe
 
     private static readonly string[] Eager =
         ["cleanup.policy=compact", "segment.ms=1", "min.cleanable.dirty.ratio=0", "delete.retention.ms=1"];
+
+    [Theory]
+    [InlineData(1)]
+    [InlineData(11)]
+    public async Task A_backlog_of_many_fetches_is_copied_exactly_and_new_records_follow(int partitions)
+    {
+        await Source.CreateTopicAsync(Name, partitions);
+        await Source.SendAsync([.. Enumerable.Range(0, 250).Select(key => Large(key % partitions, $"{key}"))]);
+
+        await using var link = StartLink();
+
+        await UntilEqualAsync();
+        await SendAsync("later");
+        await UntilEqualAsync();
+    }
 
     [Fact]
     public async Task An_idle_topic_that_was_compacted_before_the_link_is_copied()
