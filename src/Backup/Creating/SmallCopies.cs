@@ -16,12 +16,15 @@ internal sealed class SmallCopies(AdminClient admin, Func<PartitionCopy, Fetched
     /// <summary>More records rarely fit into <see cref="PartitionBytes"/>.</summary>
     private const int MaxOffsets = 10_000;
 
-    private const int ChangedPerFetch = BatchFetcher.MaxBytes / PartitionBytes;
+    /// <summary>With its headers, a response fits a pooled buffer of 1 MiB. Each thread caches such a buffer.</summary>
+    private const int ResponseBytes = (1024 * 1024) - 8192;
+
+    private const int ChangedPerFetch = 64;
     private const int UnchangedPerFetch = 2000;
     private const int ConcurrentFetches = 4;
     private const int ConcurrentFilesPerFetch = 4;
 
-    private static readonly BatchReader Reader = new(BatchFetcher.MaxBytes) { PartitionMaxBytes = PartitionBytes };
+    private static readonly BatchReader Reader = new(ResponseBytes) { PartitionMaxBytes = PartitionBytes };
 
     private readonly ConcurrentDictionary<PartitionCopy, bool> _finished = new();
 
@@ -43,9 +46,37 @@ internal sealed class SmallCopies(AdminClient admin, Func<PartitionCopy, Fetched
 
     private async ValueTask CopyAsync(int leader, PartitionCopy[] copies, CancellationToken cancellation)
     {
-        using var response = await TryFetchAsync(leader, copies, cancellation);
-        if (response is null)
-            return;
+        while (copies.Length > 0)
+        {
+            using var response = await TryFetchAsync(leader, copies, cancellation);
+            if (response is null)
+                return;
+            await FinishAsync(copies, response, cancellation);
+            copies = FindUnserved(copies, response);
+        }
+    }
+
+    /// <summary>Returns the partitions for which a full response had no room, unless they seem too large.</summary>
+    private static PartitionCopy[] FindUnserved(PartitionCopy[] copies, BatchResponse response)
+    {
+        var bytes = 0L;
+        var offsets = 0L;
+        foreach (var data in response.Partitions.Values.Where(one => one.Records.SizeInBytes >= RecordBatchHeader.Size))
+        {
+            var first = RecordBatchHeader.Read(data.Records.Memory.Span);
+            bytes += first.SizeInBytes;
+            offsets += first.LastOffsetDelta + 1;
+        }
+        var isFull = response.Partitions.Values.Sum(data => (long)data.Records.SizeInBytes) > ResponseBytes / 2;
+        if (!isFull || bytes <= 0)
+            return [];
+        var maxOffsets = PartitionBytes * offsets / bytes;
+        return Array.FindAll(copies, copy => copy.RemainingOffsets > 0 && copy.RemainingOffsets <= maxOffsets
+            && response.Partitions.GetValueOrDefault(copy.Partition) is { Records.SizeInBytes: 0 });
+    }
+
+    private async Task FinishAsync(PartitionCopy[] copies, BatchResponse response, CancellationToken cancellation)
+    {
         var limit = new ParallelOptions
         {
             MaxDegreeOfParallelism = ConcurrentFilesPerFetch,

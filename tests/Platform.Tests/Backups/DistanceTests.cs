@@ -27,6 +27,19 @@ public sealed class DistanceTests(CliFolder cli, ClusterPair clusters) : BackupT
         Assert.Equal(await Source.ReadAsync(Topic), await Target.ReadAsync(Topic));
     }
 
+    [Fact]
+    public async Task Small_partitions_that_exceed_one_response_share_the_next()
+    {
+        await Source.CreateTopicAsync(Topic, Partitions);
+        var value = new string('x', 40_000);
+        await Source.SendAsync([.. Enumerable.Range(0, Partitions).Select(index => Record(Topic, index, value))]);
+
+        // The first response can end within a batch, whose partition then needs a fetch of its own.
+        Assert.InRange(await FetchesOfBackupAsync(), 2, 3);
+        await RestoreAsync();
+        Assert.Equal(await Source.ReadAsync(Topic), await Target.ReadAsync(Topic));
+    }
+
     private async Task<int> FetchesOfBackupAsync()
     {
         await using var proxy = new OldBrokerProxy(Source.Servers);
