@@ -62,7 +62,7 @@ def start_copy(side: Side, source: Cluster, topics: str) -> Iterator[Worker]:
         yield worker
 
 
-def fill(source: Cluster, topic: str, partitions: int, megabytes: int) -> int:
+def fill(source: Cluster, topic: str, partitions: int, megabytes: float) -> int:
     """Writes JSON records of about 1 KB until the log has the size. Returns their number."""
     source.create_topic(topic, partitions)
     numbers = random.Random(1)

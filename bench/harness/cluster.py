@@ -11,6 +11,7 @@ from typing import Any, Self
 
 from harness.process import BenchmarkError, Process, execute, flags, free_port, new_directory, properties_file
 from harness.programs import java
+from harness.relay import Relay
 
 CLUSTER_ID = "cHJvZHVjdGlvbi1iZW5jaA"
 LOGIN = 'org.apache.kafka.common.security.scram.ScramLoginModule required username="bench" password="bench";'
@@ -43,8 +44,12 @@ class Side:
 class Cluster:
     """Formatted nodes, which run inside a `with` block. The first three are also controllers."""
 
-    def __init__(self, side: Side, size: int = 1, configs: Sequence[str] = (), secure: bool = False) -> None:
+    def __init__(
+        self, side: Side, size: int = 1, configs: Sequence[str] = (), secure: bool = False, relay: Relay | None = None
+    ) -> None:
+        """A single node without security can have a second listener behind a relay."""
         self.side = side
+        self._relay = relay
         self.directory = new_directory()
         self.nodes: dict[int, Process] = {}
         # Words that precede a node's command.
@@ -121,6 +126,13 @@ class Cluster:
     def _format(self, node: int, configs: list[str], secure: bool) -> Path:
         name = "SECURE" if secure else "PLAINTEXT"
         listeners = f"{name}://{self._host}:{self._ports[node]}"
+        if self._relay:
+            configs = [
+                f"advertised.listeners={listeners},REMOTE://{self._relay.address}",
+                "listener.security.protocol.map=PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT,REMOTE:PLAINTEXT",
+                *configs,
+            ]
+            listeners += f",REMOTE://{self._host}:{self._relay.listener_port}"
         roles = "broker"
         if node in self._voters:
             listeners += f",CONTROLLER://{self._voters[node]}"

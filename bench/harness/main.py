@@ -42,10 +42,10 @@ def main() -> None:
     if "list" in options.names:
         signal.signal(signal.SIGPIPE, signal.SIG_DFL)
         for one in catalog.values():
-            print(f"{one.name:13}{one.minutes:3} min  {one.summary}{' (not in `all`)' if one.extra else ''}")
-            print(" " * 21, *(f"{name}={full}" for name, (full, _) in one.sizes.items()))
+            print(f"{one.name:16}{one.minutes:3} min  {one.summary}{' (not in `all`)' if one.extra else ''}")
+            print(" " * 24, *(f"{name}={full}" for name, (full, _) in one.sizes.items()))
             if needs := [need for need in one.needs if need in programs.REQUIREMENTS]:
-                print(" " * 21, "needs:", ", ".join(needs))
+                print(" " * 24, "needs:", ", ".join(needs))
         return
     for number in STOP_SIGNALS:
         signal.signal(number, stop)
