@@ -90,7 +90,8 @@ internal sealed class TailFollower(AdminClient admin, List<LogTail> tails)
             var failed = new List<LogTail>();
             foreach (var tail in led)
             {
-                if (!response.Partitions.TryGetValue(tail.Partition, out var data) || !tail.TryAppend(data, isBeforeCut))
+                if (!response.Partitions.TryGetValue(tail.Partition, out var data)
+                    || !tail.TryAppend(data, isBeforeCut))
                     failed.Add(tail);
             }
             return failed;

@@ -116,7 +116,7 @@ public sealed class CompletenessTests(CliFolder cli, ClusterPair clusters) : Bac
         await SendAsync("b");
 
         var failure = await Assert.ThrowsAsync<BackupException>(
-            () => BackUpAsync(BackupRun.MaxRounds, ConsumeAndPurgeAsync, warning: "written and deleted since backup 1"));
+            () => BackUpAsync(BackupRun.MaxRounds, ConsumeAndPurgeAsync, warning: "deleted since backup 1"));
         await SucceedAsync($"backup prune {Folder} --keep 1");
 
         var problem = $"backup 2 is incomplete. It can lack records of topic {Topic} that were deleted during the run";
