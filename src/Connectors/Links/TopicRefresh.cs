@@ -12,6 +12,7 @@ internal sealed class TopicRefresh(LinkState state, Promotion promotion)
     private readonly MirrorSetup _setup = new(state);
     private readonly PositionFinder _positions = new(state);
     private readonly CatalogReader _catalog = new(state.Source);
+    private readonly SourcePace _pace = new(state);
     private bool _hasStopped;
 
     /// <summary>The selected topics that the last refresh has tried to create.</summary>
@@ -23,6 +24,15 @@ internal sealed class TopicRefresh(LinkState state, Promotion promotion)
     {
         await StoreFailuresAsync(cancellation);
         var targets = await ReadTargetsAsync(cancellation);
+        if (!_pace.IsDue)
+            return;
+        _pace.OnRefreshStarted();
+        await CompareAsync(targets, cancellation);
+        _pace.OnRefreshed(state.Source.Cluster.Metadata.Topics.Values.Sum(topic => topic.Partitions.Count));
+    }
+
+    private async Task CompareAsync(Dictionary<string, MirrorTopic> targets, CancellationToken cancellation)
+    {
         Dictionary<string, MirrorTopic> sources;
         List<TopicMetadata> listed;
         SourceTopics current;
