@@ -41,7 +41,7 @@ public sealed partial class ClusterLinkConnector : SourceConnector
             + "Those that decide which records a topic keeps are copied unless they are excluded.");
 
     internal static readonly ConfigKey<int> ConfigSyncMs = ConfigKey.Int32("topic.config.sync.ms",
-        "Confluent's interval for topic configs. The link copies them with each refresh, about once a second.",
+        "Confluent's interval for topic configs. The link copies them with each refresh, at least every ten seconds.",
         5000, min: 1);
 
     internal static readonly ConfigKey<int> ReplicationFactor = ConfigKey.Int32("replication.factor",

@@ -118,25 +118,9 @@ public sealed class RemedyTests(DevFixture dev) : ClientQueryTest(dev)
         await AssertEachKeyAsync(table, expected);
     }
 
-    [Fact]
-    public async Task A_new_query_gives_whole_results_if_a_producer_learned_of_the_growth_after_another()
-    {
-        await Api.RunAsync(SqlApi.Stream("mixed_in"));
-        await GrowAsync("mixed_in", 3);
-        await SendAsync("mixed_in", 1);
-        await ProduceAsync(Keys.Select(key => RecordOf("mixed_in", "{'n':2}", key) with
-        {
-            Partition = Murmur2.Partition(Encoding.UTF8.GetBytes(key), 2),
-        }));
-
-        await StartAsync(SumOf("mixed"));
-
-        await AssertEachKeyAsync("mixed", 3);
-    }
-
     // The query sees no growth, like one that an older release has created or rebuilt after it.
     [Fact]
-    public async Task REBUILD_repairs_keys_that_a_producer_has_placed_by_an_earlier_partition_count()
+    public async Task REBUILD_and_CREATE_repair_keys_that_a_producer_has_placed_by_an_earlier_partition_count()
     {
         await Api.RunAsync(SqlApi.Stream("split_in"));
         await GrowAsync("split_in", 3);
@@ -152,6 +136,8 @@ public sealed class RemedyTests(DevFixture dev) : ClientQueryTest(dev)
         await Api.RunAsync($"REBUILD {id};");
 
         await AssertEachKeyAsync("split", 3);
+        await StartAsync("CREATE TABLE split_later AS SELECT k, SUM(n) AS r FROM split_in GROUP BY k;");
+        await AssertEachKeyAsync("split_later", 3);
     }
 
     [Fact]
