@@ -24,9 +24,6 @@ public sealed class ConsoleTopic(MonitorOptions options, AdminClient admin, ILog
     private static readonly TimeSpan Poll = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan FlushTimeout = TimeSpan.FromSeconds(2);
 
-    /// <summary>The kinds that users have set. All others describe the past of one cluster.</summary>
-    internal static readonly string[] SettingKinds = [MuteBook.Kind, LagThresholds.Kind, LagThresholds.WorkloadKind];
-
     private readonly StateTopic _topic = new(TopicKinds.Dashboard, admin, options.ConsoleTopic, logger);
 
     private readonly Channel<(string Key, byte[]? Value)> _waiting = Channel.CreateBounded<(string, byte[]?)>(

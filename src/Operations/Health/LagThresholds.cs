@@ -1,13 +1,14 @@
 using System.Collections.Immutable;
 using Platform.Operations.Monitoring;
+using Platform.Operations.Services;
 
 namespace Platform.Operations.Health;
 
 /// <summary>The lag thresholds and workload types of single groups, shared through the dashboard's topic.</summary>
 internal sealed class LagThresholds
 {
-    public const string Kind = "lag-threshold";
-    public const string WorkloadKind = "workload-type";
+    private const string Kind = DashboardSettings.LagThreshold;
+    private const string WorkloadKind = DashboardSettings.WorkloadType;
 
     private readonly ConsoleTopic? _topic;
     private ImmutableDictionary<string, TimeSpan> _byGroup = [];

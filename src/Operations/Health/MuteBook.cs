@@ -1,13 +1,14 @@
 using System.Collections.Immutable;
 using Platform.Operations.Diagnosis;
 using Platform.Operations.Monitoring;
+using Platform.Operations.Services;
 
 namespace Platform.Operations.Health;
 
 /// <summary>What is muted now, for all viewers.</summary>
 internal sealed class MuteBook
 {
-    public const string Kind = "mute";
+    private const string Kind = DashboardSettings.Mute;
 
     private readonly TimeProvider _time;
     private readonly ConsoleTopic? _topic;

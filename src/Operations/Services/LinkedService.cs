@@ -22,7 +22,7 @@ internal sealed record LinkedService(string Name, TopicKind Definitions, string 
     public static readonly LinkedService Dashboard = new("dashboard", TopicKinds.Dashboard,
         "Mutes, lag thresholds and workload types")
     {
-        KeyPrefixes = [.. Health.ConsoleTopic.SettingKinds.Select(kind => $"{kind}/")],
+        KeyPrefixes = [.. DashboardSettings.All.Select(kind => $"{kind}/")],
     };
 
     public static readonly IReadOnlyList<LinkedService> All = [Queues, Queries, Connectors, Dashboard];

@@ -1,7 +1,7 @@
 using Microsoft.Extensions.Hosting;
 using Platform.Api.Kafka;
-using Platform.Api.RestProxy.Queues.Delivery;
 using Platform.Api.RestProxy.Queues.State;
+using Platform.Api.RestProxy.Queues.Storage;
 using Platform.Client;
 using Platform.Client.Admin;
 using Platform.Operations;
@@ -9,7 +9,7 @@ using Platform.Operations.Copying;
 using Platform.Operations.Monitoring;
 using Platform.Operations.Services;
 
-namespace Platform.Api.RestProxy.Queues.Storage;
+namespace Platform.Api.RestProxy.Queues.Delivery;
 
 /// <summary>Continues the queues of another cluster. The link has copied their topics and share groups.</summary>
 internal sealed class QueueImport(
