@@ -11,6 +11,7 @@ public sealed class LinkMetricsTests(CliFolder cli, ClusterPair clusters) : Link
     public async Task A_paused_mirror_has_its_state_and_its_lag_as_metrics()
     {
         await Source.CreateTopicAsync(Name);
+        await SendAsync("copied");
         await using var link = StartLink();
         await UntilEqualAsync();
         Assert.Equal(0, (await RunAsync("pause")).ExitCode);
