@@ -17,9 +17,13 @@ public sealed class LinkMetricsTests(CliFolder cli, ClusterPair clusters) : Link
         Assert.Equal(0, (await RunAsync("pause")).ExitCode);
         await Eventually.TrueAsync(() => Measure().Contains($"kafka_connect_link_mirror_state {Name} PAUSED {Name} 1"));
 
-        await SendAsync("a", "b");
-
-        await Eventually.TrueAsync(() => Measure().Contains($"kafka_connect_link_mirror_lag {Name} {Name} 2"));
+        // A fetch that was in flight at the pause can still copy records.
+        await Eventually.TrueAsync(async () =>
+        {
+            await SendAsync("a");
+            return Measure().Exists(line => line.StartsWith($"kafka_connect_link_mirror_lag {Name} {Name} ")
+                && !line.EndsWith(" 0"));
+        });
         Assert.Contains($"kafka_connect_link_problems {Name} 0 0", Measure());
     }
 
