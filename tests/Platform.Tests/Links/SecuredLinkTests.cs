@@ -41,7 +41,7 @@ public sealed class SecuredLinkTests(CliCluster cli, ClusterPair clusters, Secur
         Assert.DoesNotContain(Password, check);
 
         await using var link = new RunningLink(Name, secured.BootstrapServers, Target.Client,
-            [.. File.ReadLines(login).Select(line => $"source.cluster.{line}")]);
+            ["credential.check.enable=false", .. File.ReadLines(login).Select(line => $"source.cluster.{line}")]);
         await UntilDescribedAsync("ACTIVE");
         // The source does not describe this group to the link, which may not see its topic.
         await using var unrelated = await JoinOtherTopicAsync(root);
