@@ -114,7 +114,7 @@ internal sealed class ConnectorImport(Worker worker)
         if (starts)
             return $"The connector {name} continues. {Repeats}";
         if (wasRunning && mayStart)
-            return $"The connector {name} is stopped, because the link has no offsets of it. {resume} to start anew.";
+            return $"The connector {name} is stopped, because the link has no offsets of it. {resume} to start it.";
         return wasRunning
             ? $"The connector {name} is stopped, because it may still run in the source. {resume} once it has "
                 + $"stopped there. {Repeats}"

@@ -147,7 +147,7 @@ public sealed class HandoverTests(CliFolder cli, ClusterPair clusters) : LinkTes
     }
 
     [Fact]
-    public async Task A_promoted_topic_whose_source_has_grown_since_is_no_consistent_cut()
+    public async Task A_promoted_topic_whose_source_has_grown_since_is_not_a_consistent_cut()
     {
         await using var link = await StartConnectorLinkAsync();
         Assert.Equal(0, (await RunAsync("promote", $"--topic {Name}")).ExitCode);
