@@ -6,6 +6,7 @@
 # ./chaos.sh drill [alone | INCIDENT[,INCIDENT]...] and ./chaos.sh healthy [minutes] test the dashboard's diagnosis.
 # ./chaos.sh link [KILLS [SEED]] tests a cluster link from Apache Kafka.
 # ./chaos.sh year [MINUTES] operates a production cluster by its guide.
+# ./chaos.sh sites [ROUNDS [SEED]] [--steps STEP[,STEP]...] moves, fails over and restores a site with all its services.
 # As root everything runs in namespaces of its own: a network to break, mounts and processes that end with the run.
 set -euo pipefail
 cd "$(dirname "$0")"
@@ -15,9 +16,10 @@ export TEST_TIERS=long
 export PLATFORM_CHECK_INVARIANTS=1
 configuration=${CHAOS_CONFIGURATION:-Release}
 build() { [ -n "${CHAOS_NO_BUILD:-}" ] || dotnet build "$1" -c "$configuration" --nologo -v q; }
-if [[ ${1:-} =~ ^(drill|healthy|link|year)$ ]]; then
+if [[ ${1:-} =~ ^(drill|healthy|link|year|sites)$ ]]; then
   [ -n "${TEST_PUBLISHED:-}" ] || build src/Platform
-  export PYTHONPATH=$PWD/bench
+  # The sites campaign shares the guide runner and the clients of the year campaign.
+  export PYTHONPATH=$PWD/bench:$PWD/tests/Chaos/year
   binary=${TEST_PUBLISHED:-artifacts/bin/Platform/${configuration,,}}
   program=(/usr/bin/python3 -B -u "$PWD/tests/Chaos/${1/healthy/drill}/main.py" "$binary")
 else

@@ -1,4 +1,4 @@
-"""PostgreSQL and S3 servers on loopback."""
+"""PostgreSQL and S3 servers, on loopback by default."""
 
 import functools
 import http.server
@@ -19,6 +19,9 @@ from harness.programs import POSTGRES, ROOT
 class Postgres:
     """PostgreSQL with its default durability and logical replication."""
 
+    def __init__(self, host: str = "127.0.0.1") -> None:
+        self.host = host
+
     def __enter__(self) -> Self:
         self.port = free_port()
         self._directory = new_directory()
@@ -28,7 +31,8 @@ class Postgres:
             self._directory.parent.chmod(0o711)
             shutil.chown(self._directory, self._owner)
         self._control("initdb", "-U", "postgres", "-A", "trust", "-E", "UTF8", "--no-locale", "--no-sync")
-        options = f"-p {self.port} -k '' -h 127.0.0.1 -c wal_level=logical -c max_wal_size=4GB"
+        (self._directory / "data/pg_hba.conf").write_text("host all all samenet trust\n")
+        options = f"-p {self.port} -k '' -h {self.host} -c wal_level=logical -c max_wal_size=4GB"
         self._control("pg_ctl", "start", "-w", "-l", "log", "-o", options)
         return self
 
@@ -37,7 +41,7 @@ class Postgres:
         shutil.rmtree(self._directory)
 
     def client(self, program: str, *arguments: str, stdin: str = "") -> str:
-        address = ["-h", "127.0.0.1", "-p", self.port, "-U", "postgres", "-d", "postgres"]
+        address = ["-h", self.host, "-p", self.port, "-U", "postgres", "-d", "postgres"]
         return execute(f"{POSTGRES}/{program}", *address, *arguments, stdin=stdin).strip()
 
     def sql(self, *statements: str) -> str:

@@ -50,6 +50,11 @@ public sealed class CampaignTests
     public Task A_year_of_operations_by_the_production_guide_loses_nothing_and_keeps_totals_exact() =>
         RunAsync(["year", "20"], TimeSpan.FromMinutes(38));
 
+    [Fact, Requires(Need.Databases)]
+    [Trait("Suite", "Long")]
+    public Task Every_service_keeps_its_guarantee_through_a_move_a_failover_and_a_restore() =>
+        RunAsync(["sites", "5", "1"], TimeSpan.FromMinutes(38));
+
     private static Task RunAsync(string scenario, string minutes, TimeSpan? limit = null) =>
         RunAsync([scenario, minutes, "--seed", "1"], limit ?? Limit);
 

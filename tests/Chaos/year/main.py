@@ -28,7 +28,7 @@ QUERY = """
 
 
 def run(binary: Path, minutes: float) -> None:
-    guide = Guide()
+    guide = Guide("production.md")
     hosts = Hosts(binary, guide.properties)
     operator = Operator(guide, hosts)
     with contextlib.closing(Shop(operator.create_cluster())) as shop:

@@ -1,0 +1,318 @@
+"""The four steps of a round. Each follows the manual under load, and then checks the site that has taken over."""
+
+import json
+import random
+import re
+import time
+from datetime import UTC, datetime
+from pathlib import Path
+
+import manual
+from checks import Checks, Guarantee, connector_state, job_of, read
+from deployment import CAPTURE, CONNECTORS, EXPORT, NOTIFY, PAYMENTS, Deployment
+from endpoint import SINK, WEBHOOK
+from harness.process import BenchmarkError
+from hosts import wait_for
+from load import DAY_MS, EVENTS, INPUTS, WORK
+from manual import BACKUP_GUIDE, LINK_GUIDE, RUNBOOK
+from sites import REST, Site
+from verdict import Verdict, listed
+
+MOVE_IN, GO_BACK = "Move in", "Fail over and go back"
+FAILOVER, LOST_CLUSTER = "Failover to a second site", "Lost cluster or lost records"
+MIRRORED = [*INPUTS, PAYMENTS, "totals", "large", "dlq.work", "dlq.notify"]
+# Three times the interval at which a link copies offsets. A failover may repeat only the work of this period.
+COPY_SECONDS = 15
+# A restored queue waits for the visibility timeout, whereas a link delivers messages in flight at once.
+RESTORE_VISIBILITY_MS = 45_000
+
+
+class Steps:
+    def __init__(self, deployment: Deployment, standby: Site, verdict: Verdict, numbers: random.Random) -> None:
+        self._deployment = deployment
+        self._standby = standby
+        self._verdict = verdict
+        self._numbers = numbers
+        self._checks = Checks(deployment, verdict)
+        # The link that has made the active site active. While it is set, the standby has the data of that moment.
+        self._last_link: str | None = None
+
+    def move(self) -> None:
+        source, target = self._deployment.site, self._standby
+        self._deployment.start_load(DAY_MS)
+        manual.create_link_users(source, target)
+        report = manual.create_link(source, target, LINK_GUIDE.block(MOVE_IN, 1))
+        manual.create_link(source, target, LINK_GUIDE.block(MOVE_IN, 2))
+        self._prepare_standby("move", report)
+        self._promote("move")
+        self._last_link = "move"
+
+    def back(self) -> None:
+        source, target = self._deployment.site, self._standby
+        self._deployment.start_load(DAY_MS)
+        manual.run(target, "platform sql --execute 'PAUSE ALL;'")
+        manual.create_link_users(source, target)
+        manual.create_link(source, target, LINK_GUIDE.block(GO_BACK, 1))
+        self._prepare_standby("back")
+        self._promote("back")
+        manual.run(source, LINK_GUIDE.block(MOVE_IN, 5))
+        self._last_link = "back"
+
+    def failover(self) -> None:
+        deployment, source, target = self._deployment, self._deployment.site, self._standby
+        deployment.start_load(DAY_MS)
+        self._create_primary_link()
+        guarantee = self._checks.committed_so_far()
+        time.sleep(COPY_SECONDS)
+        self._require_every_job_state()
+        isolated_seconds, is_silent = self._numbers.choice([0, 1, 4]), self._numbers.choice([True, False])
+        print(f"  The primary is isolated for {isolated_seconds} s, and then {'silent' if is_silent else 'killed'}.")
+        deployment.endpoint.has_webhook_outage = True
+        time.sleep(self._numbers.uniform(1, 3))
+        if isolated_seconds:
+            source.isolate_from(target)
+            time.sleep(isolated_seconds)
+        source.destroy(is_silent)
+        deployment.endpoint.has_webhook_outage = False
+        guarantee.switched = time.time()
+        deployment.endpoint.expect(target)
+        guarantee.report = manual.run(target, RUNBOOK.block(FAILOVER, 2))
+        deployment.stop_applications()
+        deployment.site, self._standby = target, source
+        offsets = manual.run(target, RUNBOOK.block(FAILOVER, 3), GROUP=f"connect-{EXPORT}")
+        self._verdict.require(EVENTS in offsets, f"The sink's group has no offsets:\n{offsets}")
+        guarantee.records_until = self._reported_loss(guarantee)
+        guarantee.may_repeat_changes = True
+        self._require_named(guarantee.report, "work", "notify", *CONNECTORS)
+        self._repair_capture_without_slot()
+        self._verify(guarantee, may_stop_queries=True)
+
+    def restore(self) -> None:
+        deployment, site = self._deployment, self._deployment.site
+        deployment.start_load(RESTORE_VISIBILITY_MS)
+        self._require_every_job_state()
+        deployment.endpoint.has_webhook_outage = True
+        time.sleep(self._numbers.uniform(1, 3))
+        # The block's first statement drops the previous copy, and is omitted the first time.
+        deployment.postgres.sql(BACKUP_GUIDE.block("Consistency", 1).splitlines()[1])
+        guarantee = self._checks.committed_so_far()
+        backup = Path.cwd() / "backup"
+        manual.run(site, RUNBOOK.block(LOST_CLUSTER, 1), BACKUP=backup)
+        deployment.endpoint.has_webhook_outage = False
+        time.sleep(self._numbers.uniform(1, 3))
+        site.destroy()
+        self._standby.destroy()
+        deployment.stop_applications()
+        guarantee.switched = time.time()
+        if self._numbers.choice([True, False]):
+            print("  The new cluster has another id and CA.")
+            site.initialize()
+        site.start()
+        site.wait_until_ready()
+        guarantee.report = manual.run(site, RUNBOOK.block(LOST_CLUSTER, 2), BACKUP=backup)
+        self._create_credentials(site, guarantee.report)
+        self._repair_capture_with_slot()
+        self._verify(guarantee)
+
+    def _create_primary_link(self) -> None:
+        source, target = self._deployment.site, self._standby
+        # The runbook says to omit the topics for the services, and to add the registry.
+        script = RUNBOOK.block(FAILOVER, 1).replace('--topic "$TOPICS"', '--source-schema-registry "$SOURCE_REGISTRY"')
+        if self._last_link and self._numbers.choice([True, False]):
+            print("  The standby keeps its topics, and gets a reversed link.")
+            manual.run(target, "platform sql --execute 'PAUSE ALL;'")
+            script = f"{script.strip()} --reverse"
+        elif self._last_link:
+            print("  The standby is installed again.")
+            target.destroy()
+            target.initialize()
+            target.start()
+            target.wait_until_ready()
+        if self._last_link:
+            manual.run(source, f"platform links delete {self._last_link}")
+        manual.create_link_users(source, target)
+        report = manual.create_link(source, target, f"{script.strip()} --dry-run")
+        manual.create_link(source, target, script)
+        self._prepare_standby("primary", report)
+
+    def _prepare_standby(self, link: str, dry_run: str = "") -> None:
+        """Does what the link's findings ask for, until it has none."""
+        target = self._standby
+        self._wait_until_active(link)
+        describe = LINK_GUIDE.block(MOVE_IN, 3).replace("move", link)
+        missing = [user for user, client in self._deployment.logins(target).items() if not client.can_authenticate()]
+
+        def unreported_users() -> str | None:
+            problems = " ".join(manual.describe_link(target, link)["problems"])
+            return listed("Unreported missing credentials", [one for one in missing if not manual.names(problems, one)])
+
+        self._verdict.eventually(unreported_users)
+        report = dry_run + manual.run(target, describe, may_fail=True)
+        self._create_credentials(target, report)
+        self._create_acls(report)
+        self._deployment.release()
+        self._verdict.eventually(lambda: listed("The link has findings", manual.link_findings(target, link)))
+        self._checks.check_standby(target, link)
+
+    def _wait_until_active(self, link: str) -> None:
+        mirrors: list[dict[str, object]] = []
+
+        def is_active() -> bool:
+            # Each attempt starts a process, which competes with the sites for CPU time.
+            time.sleep(2)
+            try:
+                mirrors[:] = manual.describe_link(self._standby, link)["mirrors"]
+            except BenchmarkError:
+                # The command fails until the link has created its first topic.
+                return False
+            active = {one["topic"] for one in mirrors if one["state"] == "ACTIVE" and one["lagSeconds"] is not None}
+            return len(active) == len(mirrors) and active >= set(MIRRORED)
+
+        try:
+            wait_for(f"the topics of the link {link} to be ACTIVE", is_active)
+        except BenchmarkError as error:
+            output = manual.run(self._standby, f"platform links describe {link}", may_fail=True)
+            raise BenchmarkError(f"{error}\n{output}") from error
+
+    def _create_credentials(self, site: Site, report: str) -> None:
+        for user, client in self._deployment.logins(site).items():
+            if not client.can_authenticate():
+                self._verdict.require(manual.names(report, user), f"The missing credential of {user} is not reported.")
+                self._deployment.create_credential(site, user)
+
+    def _create_acls(self, report: str) -> None:
+        """An application that lacks an ACL in the standby fails after the switch, as without a credential."""
+
+        def acls(site: Site) -> set[tuple[str, ...]]:
+            fields = ["principal", "resourceType", "resourceName", "operation"]
+            listing = json.loads(site.cli("acls", "list", "--json"))
+            return {tuple(acl[name] for name in fields) for acl in listing if acl["principal"] in principals}
+
+        principals = [f"User:{user}" for user in self._deployment.logins(self._standby)]
+        for principal, kind, name, operation in acls(self._deployment.site) - acls(self._standby):
+            is_reported = any(principal in line and operation in line for line in report.splitlines())
+            self._verdict.require(is_reported, f"The missing ACL {principal} {operation} {kind} is not reported.")
+            resource = "--cluster" if kind == "Cluster" else f"--{kind.lower()}={name}"
+            self._standby.cli("acls", "create", f"--allow-principal={principal}", resource, f"--operation={operation}")
+
+    def _promote(self, link: str) -> None:
+        deployment, source, target = self._deployment, self._deployment.site, self._standby
+        endpoint = deployment.endpoint
+        self._require_every_job_state()
+        # The connectors stop first, so that the target must continue in the middle of their input.
+        for name in CONNECTORS:
+            manual.run(source, f"platform connectors stop {name}")
+            wait_for(f"{name} to stop", lambda name=name: connector_state(source, name)[0] == "STOPPED")
+        endpoint.expected_site[SINK] = None
+        time.sleep(self._numbers.uniform(1, 3))
+        deployment.stop_applications()
+        report = manual.run(target, LINK_GUIDE.block(MOVE_IN, 4).replace("move", link))
+        guarantee = self._checks.everything_so_far()
+        guarantee.report, guarantee.switched = report, time.time()
+        self._require_named(report, "work", "notify", *CONNECTORS)
+        self._compare_topics(source, target)
+        deployment.site, self._standby = target, source
+        # The source's webhook still exists, so these events show if the target's webhook waits.
+        deployment.produce_for(2)
+        manual.run(source, "platform queues remove-webhook notify")
+        endpoint.expect(target)
+        deployment.put_webhook(target)
+        for name in CONNECTORS:
+            manual.run(target, f"platform connectors resume {name}")
+        self._verify(guarantee)
+
+    def _compare_topics(self, source: Site, target: Site) -> None:
+        def dump(site: Site, topic: str) -> set[tuple[object, ...]]:
+            return {
+                (one.partition(), one.offset(), one.timestamp(), one.key(), one.value(), str(one.headers()))
+                for one in read(site.admin, topic)
+            }
+
+        for topic in MIRRORED:
+            different = dump(source, topic) ^ dump(target, topic)
+            self._verdict.require_none(f"{topic} differs between the sites", {one[:2] for one in different})
+
+    def _require_every_job_state(self) -> None:
+        def has_every_state() -> bool:
+            status = self._deployment.shop.call("GET", REST, WORK)["status"]
+            return all(status[name] > 0 for name in ("backlog", "in_flight", "delayed", "dead_letters"))
+
+        wait_for("jobs in every state", has_every_state)
+
+    def _require_named(self, report: str, *items: str) -> None:
+        self._verdict.require_none("The command omits", [item for item in items if not manual.names(report, item)])
+
+    def _reported_loss(self, guarantee: Guarantee) -> float:
+        """Returns the time since which records may be missing, according to the failover command."""
+        times = re.findall(r"\d{4}-\d\d-\d\d[T ]\d\d:\d\d:\d\d", guarantee.report)
+        if not times:
+            self._verdict.fail("The failover did not report since when records may be missing.")
+            return guarantee.switched
+        since = min(datetime.fromisoformat(one).replace(tzinfo=UTC).timestamp() for one in times)
+        return max(since, guarantee.records_until)
+
+    def _repair_capture_without_slot(self) -> None:
+        """Follows "Change capture" in backup.md if the slot has passed the last offset that the link copied."""
+        site, postgres = self._deployment.site, self._deployment.postgres
+        if not self._is_slot_ahead():
+            return
+        self._deployment.stop_payments()
+        manual.run(site, f"platform connectors stop {CAPTURE}")
+        postgres.sql("SELECT pg_drop_replication_slot('shop')")
+        manual.run(site, f"platform connectors reset-offsets {CAPTURE}")
+        manual.run(site, f"platform connectors alter {CAPTURE} --set snapshot.mode=no_data")
+        manual.run(site, f"platform connectors resume {CAPTURE}")
+        wait_for("change capture to run", lambda: connector_state(site, CAPTURE)[0] == "RUNNING")
+        condition = f"id > {max(self._checks.changes())}"
+        manual.run(site, f"platform connectors snapshot {CAPTURE} --table public.payments --where '{condition}'")
+
+    def _repair_capture_with_slot(self) -> None:
+        if self._is_slot_ahead():
+            self._deployment.postgres.sql(
+                "SELECT pg_drop_replication_slot('shop')",
+                "SELECT pg_copy_logical_replication_slot('shop_backup', 'shop')",
+            )
+            manual.run(self._deployment.site, f"platform connectors restart {CAPTURE}")
+
+    def _is_slot_ahead(self) -> bool:
+        """Waits until change capture either delivers a new row or fails."""
+        site = self._deployment.site
+        row = int(self._deployment.postgres.sql("INSERT INTO payments (amount) VALUES (3) RETURNING id"))
+
+        def has_outcome() -> bool:
+            return connector_state(site, CAPTURE)[0] == "FAILED" or row in self._checks.changes()
+
+        wait_for("change capture to continue or fail", has_outcome)
+        state, error = connector_state(site, CAPTURE)
+        if state == "FAILED":
+            self._verdict.require("is already at" in error, f"Change capture failed for another cause: {error}")
+            print(f"  Change capture reports: {error.splitlines()[0]}")
+        return state == "FAILED"
+
+    def _verify(self, guarantee: Guarantee, may_stop_queries: bool = False) -> None:
+        deployment, checks = self._deployment, self._checks
+        lost = checks.check_records(guarantee.records_until)
+        checks.check_definitions()
+        checks.check_queries_run(guarantee, may_stop_queries)
+        worker = deployment.worker.drain(deployment.shop)
+        try:
+            # New records reuse the offsets of lost ones, so a position beyond the log end offset would skip them.
+            deployment.produce_for(3)
+            deployment.stop_payments()
+            checks.check_records(time.time())
+            checks.check_results(guarantee)
+            self._redrive()
+        finally:
+            worker.stop()
+        state = deployment.site.admin.call("GET", REST, NOTIFY)["webhook"]["state"]
+        self._verdict.require(state == "ACTIVE", f"The {WEBHOOK} is {state}.")
+        counts = ", ".join(f"{len(numbers)} {topic}" for topic, numbers in checks.stored.items())
+        print(f"  {deployment.site.name} has {counts}. {lost} acknowledged records were not copied.")
+
+    def _redrive(self) -> None:
+        """The oldest dead letter is from an earlier site. The next site must not list it again."""
+        letter, worker = self._checks.dead_letters()[0], self._deployment.worker
+        job = job_of(letter)
+        worker.redriven.add(job)
+        self._deployment.shop.call("POST", REST, f"{WORK}/dead-letters:redrive", {"offsets": [letter["offset"]]})
+        self._verdict.eventually(lambda: listed("Redriven jobs were not delivered", {job} - worker.processed))
