@@ -50,10 +50,12 @@ public sealed class CampaignTests
     public Task A_year_of_operations_by_the_production_guide_loses_nothing_and_keeps_totals_exact() =>
         RunAsync(["year", "20"], TimeSpan.FromMinutes(38));
 
-    [Fact, Requires(Need.Databases)]
+    // Five rounds in one test would exceed the long tier's hang timeout on a busy machine.
+    [Theory, Requires(Need.Databases)]
+    [InlineData("1"), InlineData("2"), InlineData("3"), InlineData("4"), InlineData("5")]
     [Trait("Suite", "Long")]
-    public Task Every_service_keeps_its_guarantee_through_a_move_a_failover_and_a_restore() =>
-        RunAsync(["sites", "5", "1"], TimeSpan.FromMinutes(38));
+    public Task Every_service_keeps_its_guarantee_through_a_move_a_failover_and_a_restore(string seed) =>
+        RunAsync(["sites", "1", seed], TimeSpan.FromMinutes(25));
 
     private static Task RunAsync(string scenario, string minutes, TimeSpan? limit = null) =>
         RunAsync([scenario, minutes, "--seed", "1"], limit ?? Limit);

@@ -24,15 +24,15 @@ WEBHOOK_STORE_SECONDS = 10
 class Guarantee:
     """The part of the history that the next site must have."""
 
-    # Records that were acknowledged before this time must exist.
-    records_until: float
+    # For each input topic, the records that were acknowledged before this time must exist.
+    records_until: dict[str, float]
     # Work that the queue confirmed before this time must not be repeated.
     work_until: float
     # The events that the webhook and the sink must not repeat.
     finished_events: dict[str, set[int]]
     # The time at which the previous site stopped its work.
     switched: float = float("inf")
-    may_repeat_changes: bool = False
+    is_failover: bool = False
     # The output of the command that made the site active.
     report: str = ""
 
@@ -51,7 +51,7 @@ class Checks:
 
     def everything_so_far(self) -> Guarantee:
         finished = {sender: self.deployment.endpoint.received(sender) for sender in (WEBHOOK, SINK)}
-        return Guarantee(time.time(), time.time(), finished)
+        return Guarantee(dict.fromkeys(INPUTS, time.time()), time.time(), finished)
 
     def committed_so_far(self) -> Guarantee:
         """Under load, the webhook and the sink have made requests whose results they have not stored yet."""
@@ -64,11 +64,11 @@ class Checks:
             SINK: {number for number, event in events.items() if event.offset < offsets[event.partition].offset},
             WEBHOOK: self.deployment.endpoint.received(WEBHOOK, before=now - WEBHOOK_STORE_SECONDS),
         }
-        return Guarantee(now, now, finished)
+        return Guarantee(dict.fromkeys(INPUTS, now), now, finished)
 
-    def check_records(self, required_until: float) -> int:
+    def check_records(self, required_until: dict[str, float]) -> int:
         """Returns the number of acknowledged records that are lost, and removes them from the history."""
-        return sum(self._check_topic(topic, required_until) for topic in INPUTS)
+        return sum(self._check_topic(topic, required_until[topic]) for topic in INPUTS)
 
     def check_definitions(self) -> None:
         config = self.deployment.site.admin.call("GET", REGISTRY, f"/config/{SUBJECT}")
@@ -81,13 +81,13 @@ class Checks:
         running += [query["id"] for query in queries(site).values() if query["state"] == "RUNNING"]
         self.verdict.require_none(f"These run in the standby of the link {link}", running)
 
-    def check_queries_run(self, guarantee: Guarantee, may_stop: bool) -> None:
+    def check_queries_run(self, guarantee: Guarantee) -> None:
         found = queries(self.deployment.site)
         self.verdict.require_none("Missing queries", {TOTALS, LARGE} - found.keys())
         for topic, query in found.items():
             if topic in self.stopped_queries:
                 self.verdict.require(query["state"] == "PAUSED", f"The stopped {query['id']} is {query['state']}.")
-            elif query["state"] == "PAUSED" and may_stop:
+            elif query["state"] == "PAUSED" and guarantee.is_failover:
                 self.stopped_queries.add(topic)
                 self.verdict.require(query["id"] in guarantee.report, f"The failover did not name {query['id']}.")
             if topic in self.stopped_queries:
@@ -155,9 +155,14 @@ class Checks:
 
     def _wrong_queue_status(self) -> str | None:
         status = self.deployment.shop.call("GET", REST, WORK)["status"]
-        expected = {"backlog": 0, "in_flight": 0, "delayed": len(self._jobs(POSTPONE))}
-        actual = {name: status[name] for name in expected}
-        return f"The queue's status is {actual} instead of {expected}." if actual != expected else None
+        if status["backlog"] or status["in_flight"]:
+            return f"The queue has a backlog of {status['backlog']}, and {status['in_flight']} jobs in flight."
+        # A job that is delivered again can be delayed twice. _check_repeated_jobs limits those deliveries.
+        jobs = self._jobs(POSTPONE)
+        deliveries = sum(job in jobs for job, _ in list(self.deployment.worker.deliveries))
+        if not len(jobs) <= status["delayed"] <= deliveries:
+            return f"The queue has {status['delayed']} delayed jobs after {deliveries} deliveries of {len(jobs)}."
+        return None
 
     def _check_repeated_jobs(self, guarantee: Guarantee) -> None:
         worker = self.deployment.worker
@@ -220,7 +225,7 @@ class Checks:
     def _check_repeated_changes(self, guarantee: Guarantee) -> None:
         changes = self.changes()
         repeats = changes - Counter(changes.keys())
-        if not guarantee.may_repeat_changes:
+        if not guarantee.is_failover:
             self.verdict.require_none("Change capture repeated rows", repeats - self._repeated_changes)
         self._repeated_changes = repeats
 

@@ -42,18 +42,14 @@ def run(site: Site, script: str, may_fail: bool = False, **variables: object) ->
 
 
 def create_link(source: Site, target: Site, script: str) -> str:
-    """Runs a `links create` command of the manual, with the options that secured sites need."""
+    """Runs a `links create` command of the manual, with the option that a secured source needs."""
     registry = source.url(REGISTRY)
     addresses = {"SOURCE": source.servers, "SECOND": source.servers, "PRIMARY": source.servers}
-    options = f'--source-config "$SOURCE_CONFIG" {_target_registry_options(target)}'
     variables = {"SOURCE_REGISTRY": registry, "SECOND_REGISTRY": registry, "SOURCE_CONFIG": _source_config(source)}
-    return run(target, f"{script.strip()} {options}", **addresses, **variables)
+    return run(target, f'{script.strip()} --source-config "$SOURCE_CONFIG"', **addresses, **variables)
 
 
-def create_link_users(source: Site, target: Site) -> None:
-    user = f"{_link_user(target)}-registry"
-    target.cli("users", "set", user, stdin=PASSWORD)
-    target.cli("acls", "create", f"--allow-principal=User:{user}", "--cluster", "--operation=Alter")
+def create_link_user(source: Site) -> None:
     source.cli("users", "set", _link_user(source), stdin=PASSWORD)
     for acl in SOURCE_ACLS:
         source.cli("acls", "create", f"--allow-principal=User:{_link_user(source)}", *acl.split())
@@ -82,13 +78,4 @@ def _source_config(source: Site) -> Path:
     return properties_file(
         *(line for line in lines if line.startswith(("security.", "ssl.", "sasl.mechanism"))),
         f'sasl.jaas.config={module} required username="{_link_user(source)}" password="{PASSWORD}";',
-        *(f"schema.registry.{line}" for line in lines if line.startswith("ssl.")),
-        f"basic.auth.user.info={_link_user(source)}:{PASSWORD}",
-    )
-
-
-def _target_registry_options(target: Site) -> str:
-    return (
-        f"--set target.schema.registry.ssl.truststore.location={target.data}/connect/files/ca.pem"
-        f" --set 'target.basic.auth.user.info={_link_user(target)}-registry:{PASSWORD}'"
     )

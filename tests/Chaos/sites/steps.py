@@ -4,7 +4,7 @@ import json
 import random
 import re
 import time
-from datetime import UTC, datetime
+from datetime import datetime
 from pathlib import Path
 
 import manual
@@ -40,7 +40,7 @@ class Steps:
     def move(self) -> None:
         source, target = self._deployment.site, self._standby
         self._deployment.start_load(DAY_MS)
-        manual.create_link_users(source, target)
+        manual.create_link_user(source)
         report = manual.create_link(source, target, LINK_GUIDE.block(MOVE_IN, 1))
         manual.create_link(source, target, LINK_GUIDE.block(MOVE_IN, 2))
         self._prepare_standby("move", report)
@@ -51,7 +51,7 @@ class Steps:
         source, target = self._deployment.site, self._standby
         self._deployment.start_load(DAY_MS)
         manual.run(target, "platform sql --execute 'PAUSE ALL;'")
-        manual.create_link_users(source, target)
+        manual.create_link_user(source)
         manual.create_link(source, target, LINK_GUIDE.block(GO_BACK, 1))
         self._prepare_standby("back")
         self._promote("back")
@@ -81,11 +81,11 @@ class Steps:
         deployment.site, self._standby = target, source
         offsets = manual.run(target, RUNBOOK.block(FAILOVER, 3), GROUP=f"connect-{EXPORT}")
         self._verdict.require(EVENTS in offsets, f"The sink's group has no offsets:\n{offsets}")
-        guarantee.records_until = self._reported_loss(guarantee)
-        guarantee.may_repeat_changes = True
+        guarantee.is_failover = True
+        self._require_reported_loss(guarantee)
         self._require_named(guarantee.report, "work", "notify", *CONNECTORS)
         self._repair_capture_without_slot()
-        self._verify(guarantee, may_stop_queries=True)
+        self._verify(guarantee)
 
     def restore(self) -> None:
         deployment, site = self._deployment, self._deployment.site
@@ -130,7 +130,7 @@ class Steps:
             target.wait_until_ready()
         if self._last_link:
             manual.run(source, f"platform links delete {self._last_link}")
-        manual.create_link_users(source, target)
+        manual.create_link_user(source)
         report = manual.create_link(source, target, f"{script.strip()} --dry-run")
         manual.create_link(source, target, script)
         self._prepare_standby("primary", report)
@@ -242,14 +242,12 @@ class Steps:
     def _require_named(self, report: str, *items: str) -> None:
         self._verdict.require_none("The command omits", [item for item in items if not manual.names(report, item)])
 
-    def _reported_loss(self, guarantee: Guarantee) -> float:
-        """Returns the time since which records may be missing, according to the failover command."""
-        times = re.findall(r"\d{4}-\d\d-\d\d[T ]\d\d:\d\d:\d\d", guarantee.report)
-        if not times:
-            self._verdict.fail("The failover did not report since when records may be missing.")
-            return guarantee.switched
-        since = min(datetime.fromisoformat(one).replace(tzinfo=UTC).timestamp() for one in times)
-        return max(since, guarantee.records_until)
+    def _require_reported_loss(self, guarantee: Guarantee) -> None:
+        """Only the records after the time that the failover names for a topic may be missing."""
+        for topic in INPUTS:
+            match = re.search(rf"^{topic}: .* after (\S+ \S+Z) may be missing", guarantee.report, re.MULTILINE)
+            since = datetime.fromisoformat(match[1]).timestamp() if match else guarantee.switched
+            guarantee.records_until[topic] = max(since, guarantee.records_until[topic])
 
     def _repair_capture_without_slot(self) -> None:
         """Follows "Change capture" in backup.md if the slot has passed the last offset that the link copied."""
@@ -289,17 +287,17 @@ class Steps:
             print(f"  Change capture reports: {error.splitlines()[0]}")
         return state == "FAILED"
 
-    def _verify(self, guarantee: Guarantee, may_stop_queries: bool = False) -> None:
+    def _verify(self, guarantee: Guarantee) -> None:
         deployment, checks = self._deployment, self._checks
         lost = checks.check_records(guarantee.records_until)
         checks.check_definitions()
-        checks.check_queries_run(guarantee, may_stop_queries)
+        checks.check_queries_run(guarantee)
         worker = deployment.worker.drain(deployment.shop)
         try:
             # New records reuse the offsets of lost ones, so a position beyond the log end offset would skip them.
             deployment.produce_for(3)
             deployment.stop_payments()
-            checks.check_records(time.time())
+            checks.check_records(dict.fromkeys(INPUTS, time.time()))
             checks.check_results(guarantee)
             self._redrive()
         finally:
