@@ -2,13 +2,25 @@
 
 import contextlib
 import json
+import math
 import time
 from collections import Counter
 from dataclasses import dataclass, field
 from typing import Any
 
 from confluent_kafka import Consumer, Message, TopicPartition
-from deployment import CAPTURE, COMPATIBILITY, EXPORT, LARGE, LARGE_AMOUNT, PARTITIONS, PAYMENTS, TOTALS, Deployment
+from deployment import (
+    CAPTURE,
+    COMPATIBILITY,
+    EXPORT,
+    IDLE_GROUP,
+    LARGE,
+    LARGE_AMOUNT,
+    PARTITIONS,
+    PAYMENTS,
+    TOTALS,
+    Deployment,
+)
 from endpoint import SINK, WEBHOOK
 from load import ACKNOWLEDGE, DELAY, DELAY_SECONDS, EVENTS, INPUTS, JOBS, ORDERS, POSTPONE, REJECT, WORK, fate
 from orders import SUBJECT, OrderCodec, plain_order
@@ -31,7 +43,7 @@ class Guarantee:
     # The events that the webhook and the sink must not repeat.
     finished_events: dict[str, set[int]]
     # The time at which the previous site stopped its work.
-    switched: float = float("inf")
+    switched: float = math.inf
     is_failover: bool = False
     # The output of the command that made the site active.
     report: str = ""
@@ -51,17 +63,15 @@ class Checks:
 
     def everything_so_far(self) -> Guarantee:
         finished = {sender: self.deployment.endpoint.received(sender) for sender in (WEBHOOK, SINK)}
-        return Guarantee(dict.fromkeys(INPUTS, time.time()), time.time(), finished)
+        return Guarantee(dict.fromkeys(INPUTS, math.inf), time.time(), finished)
 
     def committed_so_far(self) -> Guarantee:
         """Under load, the webhook and the sink have made requests whose results they have not stored yet."""
         now = time.time()
-        config = {**self.deployment.site.admin.kafka(), "group.id": f"connect-{EXPORT}"}
-        with contextlib.closing(Consumer(config)) as consumer:
-            offsets = consumer.committed([TopicPartition(EVENTS, number) for number in range(PARTITIONS)], timeout=60)
+        offsets = committed_offsets(self.deployment.site, f"connect-{EXPORT}", EVENTS)
         events = dict(self.deployment.producers.acknowledged[EVENTS])
         finished = {
-            SINK: {number for number, event in events.items() if event.offset < offsets[event.partition].offset},
+            SINK: {number for number, event in events.items() if event.offset < offsets[event.partition]},
             WEBHOOK: self.deployment.endpoint.received(WEBHOOK, before=now - WEBHOOK_STORE_SECONDS),
         }
         return Guarantee(dict.fromkeys(INPUTS, now), now, finished)
@@ -73,13 +83,9 @@ class Checks:
     def check_definitions(self) -> None:
         config = self.deployment.site.admin.call("GET", REGISTRY, f"/config/{SUBJECT}")
         self.verdict.require(config["compatibilityLevel"] == COMPATIBILITY, f"The subject's config is {config}.")
-
-    def check_standby(self, site: Site, link: str) -> None:
-        """The endpoint detects webhooks and sinks. Change capture and queries would not call it."""
-        states = {name: connector_state(site, name)[0] for name in site.admin.call("GET", CONNECT, "/connectors")}
-        running = [name for name, state in states.items() if state == "RUNNING" and name in (CAPTURE, EXPORT)]
-        running += [query["id"] for query in queries(site).values() if query["state"] == "RUNNING"]
-        self.verdict.require_none(f"These run in the standby of the link {link}", running)
+        # MirrorMaker 2 once left out offsets of 0, so that such a group skipped all records (KAFKA-10048).
+        offsets = committed_offsets(self.deployment.site, IDLE_GROUP, ORDERS)
+        self.verdict.require(offsets == [0] * PARTITIONS, f"The group {IDLE_GROUP} has the offsets {offsets}.")
 
     def check_queries_run(self, guarantee: Guarantee) -> None:
         found = queries(self.deployment.site)
@@ -233,6 +239,12 @@ class Checks:
 def read(client: Client, topic: str) -> list[Message]:
     partitions = client.call("GET", REST, f"/v3/topics/{topic}")["partitions_count"]
     return read_topic(client, topic, partitions, "shop")
+
+
+def committed_offsets(site: Site, group: str, topic: str) -> list[int]:
+    with contextlib.closing(Consumer({**site.admin.kafka(), "group.id": group})) as consumer:
+        partitions = [TopicPartition(topic, number) for number in range(PARTITIONS)]
+        return [one.offset for one in consumer.committed(partitions, timeout=60)]
 
 
 def job_of(letter: dict[str, Any]) -> int:

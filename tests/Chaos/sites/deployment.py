@@ -1,13 +1,15 @@
 """Everything that runs on the active site: its definitions, its credentials and its applications."""
 
+import contextlib
 import json
 import time
 
 import orders
+from confluent_kafka import Consumer, TopicPartition
 from endpoint import SINK, WEBHOOK, Endpoint
 from harness.stores import Postgres
 from hosts import wait_for
-from load import EVENTS, INPUTS, JOBS, WORK, Loop, Producers, Worker
+from load import EVENTS, INPUTS, JOBS, ORDERS, WORK, Loop, Producers, Worker
 from sites import REGISTRY, REST, Client, Site
 
 PARTITIONS = 3
@@ -16,6 +18,8 @@ PAYMENTS = "shop.public.payments"
 CAPTURE, EXPORT = CONNECTORS = ["shop", "export"]
 TOTALS, LARGE = "totals", "large"
 LARGE_AMOUNT = 50
+IDLE_GROUP = "audit"
+MIRRORED = [*INPUTS, PAYMENTS, TOTALS, LARGE, "dlq.work", "dlq.notify"]
 PASSWORD = "a password from the vault"
 COMPATIBILITY = "FULL"
 QUERIES = f"""
@@ -76,6 +80,8 @@ class Deployment:
         self.endpoint.webhook_secret = self.put_webhook(site)["secret"]
         site.cli("sql", "--execute", QUERIES)
         self._create_connectors()
+        with contextlib.closing(Consumer({**site.admin.kafka(), "group.id": IDLE_GROUP})) as consumer:
+            consumer.commit(offsets=[TopicPartition(ORDERS, one, 0) for one in range(PARTITIONS)], asynchronous=False)
 
     def put_webhook(self, site: Site) -> dict[str, str]:
         webhook = {"url": self.endpoint.url(WEBHOOK), "body": "VALUE"}

@@ -37,7 +37,7 @@ def run_round(names: list[str], seed: int, verdict: Verdict) -> None:
         for site in sites:
             site.wait_until_ready()
         deployment.install()
-        steps = Steps(deployment, second, verdict, random.Random(seed))
+        steps = Steps(deployment, second, verdict, seed)
         for name in names:
             verdict.step = f"seed {seed}, {name}"
             print(f"{name}:")

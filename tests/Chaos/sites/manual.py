@@ -11,6 +11,8 @@ from harness.process import BenchmarkError, execute, properties_file
 from sites import REGISTRY, Site
 
 LINK_GUIDE, RUNBOOK, BACKUP_GUIDE = Guide("cluster-link.md"), Guide("runbook.md"), Guide("backup.md")
+MOVE_IN, GO_BACK = "Move in", "Fail over and go back"
+FAILOVER, LOST_CLUSTER = "Failover to a second site", "Lost cluster or lost records"
 # The table in the section "Security" of cluster-link.md.
 SOURCE_ACLS = [
     "--topic=orders --topic=jobs --topic=events --topic=totals --topic=large --topic=shop.public.payments"

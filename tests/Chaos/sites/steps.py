@@ -1,26 +1,23 @@
 """The four steps of a round. Each follows the manual under load, and then checks the site that has taken over."""
 
-import json
 import random
 import re
 import time
 from datetime import datetime
 from pathlib import Path
 
+import capture
 import manual
 from checks import Checks, Guarantee, connector_state, job_of, read
-from deployment import CAPTURE, CONNECTORS, EXPORT, NOTIFY, PAYMENTS, Deployment
+from deployment import CONNECTORS, EXPORT, MIRRORED, NOTIFY, Deployment
 from endpoint import SINK, WEBHOOK
-from harness.process import BenchmarkError
 from hosts import wait_for
 from load import DAY_MS, EVENTS, INPUTS, WORK
-from manual import BACKUP_GUIDE, LINK_GUIDE, RUNBOOK
+from manual import BACKUP_GUIDE, FAILOVER, GO_BACK, LINK_GUIDE, LOST_CLUSTER, MOVE_IN, RUNBOOK
 from sites import REST, Site
+from standby import Standby
 from verdict import Verdict, listed
 
-MOVE_IN, GO_BACK = "Move in", "Fail over and go back"
-FAILOVER, LOST_CLUSTER = "Failover to a second site", "Lost cluster or lost records"
-MIRRORED = [*INPUTS, PAYMENTS, "totals", "large", "dlq.work", "dlq.notify"]
 # Three times the interval at which a link copies offsets. A failover may repeat only the work of this period.
 COPY_SECONDS = 15
 # A restored queue waits for the visibility timeout, whereas a link delivers messages in flight at once.
@@ -28,11 +25,13 @@ RESTORE_VISIBILITY_MS = 45_000
 
 
 class Steps:
-    def __init__(self, deployment: Deployment, standby: Site, verdict: Verdict, numbers: random.Random) -> None:
+    def __init__(self, deployment: Deployment, standby: Site, verdict: Verdict, seed: int) -> None:
         self._deployment = deployment
         self._standby = standby
         self._verdict = verdict
-        self._numbers = numbers
+        # The seed also selects the variants, so that any four consecutive rounds cover each of them.
+        self._seed = seed
+        self._numbers = random.Random(seed)
         self._checks = Checks(deployment, verdict)
         # The link that has made the active site active. While it is set, the standby has the data of that moment.
         self._last_link: str | None = None
@@ -43,7 +42,7 @@ class Steps:
         manual.create_link_user(source)
         report = manual.create_link(source, target, LINK_GUIDE.block(MOVE_IN, 1))
         manual.create_link(source, target, LINK_GUIDE.block(MOVE_IN, 2))
-        self._prepare_standby("move", report)
+        Standby(target, self._deployment, self._verdict).prepare("move", report)
         self._promote("move")
         self._last_link = "move"
 
@@ -53,7 +52,7 @@ class Steps:
         manual.run(target, "platform sql --execute 'PAUSE ALL;'")
         manual.create_link_user(source)
         manual.create_link(source, target, LINK_GUIDE.block(GO_BACK, 1))
-        self._prepare_standby("back")
+        Standby(target, self._deployment, self._verdict).prepare("back")
         self._promote("back")
         manual.run(source, LINK_GUIDE.block(MOVE_IN, 5))
         self._last_link = "back"
@@ -65,7 +64,7 @@ class Steps:
         guarantee = self._checks.committed_so_far()
         time.sleep(COPY_SECONDS)
         self._require_every_job_state()
-        isolated_seconds, is_silent = self._numbers.choice([0, 1, 4]), self._numbers.choice([True, False])
+        isolated_seconds, is_silent = [0, 1, 4][self._seed % 3], self._seed % 4 < 2
         print(f"  The primary is isolated for {isolated_seconds} s, and then {'silent' if is_silent else 'killed'}.")
         deployment.endpoint.has_webhook_outage = True
         time.sleep(self._numbers.uniform(1, 3))
@@ -84,7 +83,7 @@ class Steps:
         guarantee.is_failover = True
         self._require_reported_loss(guarantee)
         self._require_named(guarantee.report, "work", "notify", *CONNECTORS)
-        self._repair_capture_without_slot()
+        capture.repair_without_slot(self._checks)
         self._verify(guarantee)
 
     def restore(self) -> None:
@@ -104,21 +103,21 @@ class Steps:
         self._standby.destroy()
         deployment.stop_applications()
         guarantee.switched = time.time()
-        if self._numbers.choice([True, False]):
+        if self._seed % 4 in (1, 2):
             print("  The new cluster has another id and CA.")
             site.initialize()
         site.start()
         site.wait_until_ready()
         guarantee.report = manual.run(site, RUNBOOK.block(LOST_CLUSTER, 2), BACKUP=backup)
-        self._create_credentials(site, guarantee.report)
-        self._repair_capture_with_slot()
+        Standby(site, deployment, self._verdict).create_credentials(guarantee.report)
+        capture.repair_with_slot(self._checks)
         self._verify(guarantee)
 
     def _create_primary_link(self) -> None:
         source, target = self._deployment.site, self._standby
         # The runbook says to omit the topics for the services, and to add the registry.
         script = RUNBOOK.block(FAILOVER, 1).replace('--topic "$TOPICS"', '--source-schema-registry "$SOURCE_REGISTRY"')
-        if self._last_link and self._numbers.choice([True, False]):
+        if self._last_link and self._seed % 2:
             print("  The standby keeps its topics, and gets a reversed link.")
             manual.run(target, "platform sql --execute 'PAUSE ALL;'")
             script = f"{script.strip()} --reverse"
@@ -133,67 +132,7 @@ class Steps:
         manual.create_link_user(source)
         report = manual.create_link(source, target, f"{script.strip()} --dry-run")
         manual.create_link(source, target, script)
-        self._prepare_standby("primary", report)
-
-    def _prepare_standby(self, link: str, dry_run: str = "") -> None:
-        """Does what the link's findings ask for, until it has none."""
-        target = self._standby
-        self._wait_until_active(link)
-        describe = LINK_GUIDE.block(MOVE_IN, 3).replace("move", link)
-        missing = [user for user, client in self._deployment.logins(target).items() if not client.can_authenticate()]
-
-        def unreported_users() -> str | None:
-            problems = " ".join(manual.describe_link(target, link)["problems"])
-            return listed("Unreported missing credentials", [one for one in missing if not manual.names(problems, one)])
-
-        self._verdict.eventually(unreported_users)
-        report = dry_run + manual.run(target, describe, may_fail=True)
-        self._create_credentials(target, report)
-        self._create_acls(report)
-        self._deployment.release()
-        self._verdict.eventually(lambda: listed("The link has findings", manual.link_findings(target, link)))
-        self._checks.check_standby(target, link)
-
-    def _wait_until_active(self, link: str) -> None:
-        mirrors: list[dict[str, object]] = []
-
-        def is_active() -> bool:
-            # Each attempt starts a process, which competes with the sites for CPU time.
-            time.sleep(2)
-            try:
-                mirrors[:] = manual.describe_link(self._standby, link)["mirrors"]
-            except BenchmarkError:
-                # The command fails until the link has created its first topic.
-                return False
-            active = {one["topic"] for one in mirrors if one["state"] == "ACTIVE" and one["lagSeconds"] is not None}
-            return len(active) == len(mirrors) and active >= set(MIRRORED)
-
-        try:
-            wait_for(f"the topics of the link {link} to be ACTIVE", is_active)
-        except BenchmarkError as error:
-            output = manual.run(self._standby, f"platform links describe {link}", may_fail=True)
-            raise BenchmarkError(f"{error}\n{output}") from error
-
-    def _create_credentials(self, site: Site, report: str) -> None:
-        for user, client in self._deployment.logins(site).items():
-            if not client.can_authenticate():
-                self._verdict.require(manual.names(report, user), f"The missing credential of {user} is not reported.")
-                self._deployment.create_credential(site, user)
-
-    def _create_acls(self, report: str) -> None:
-        """An application that lacks an ACL in the standby fails after the switch, as without a credential."""
-
-        def acls(site: Site) -> set[tuple[str, ...]]:
-            fields = ["principal", "resourceType", "resourceName", "operation"]
-            listing = json.loads(site.cli("acls", "list", "--json"))
-            return {tuple(acl[name] for name in fields) for acl in listing if acl["principal"] in principals}
-
-        principals = [f"User:{user}" for user in self._deployment.logins(self._standby)]
-        for principal, kind, name, operation in acls(self._deployment.site) - acls(self._standby):
-            is_reported = any(principal in line and operation in line for line in report.splitlines())
-            self._verdict.require(is_reported, f"The missing ACL {principal} {operation} {kind} is not reported.")
-            resource = "--cluster" if kind == "Cluster" else f"--{kind.lower()}={name}"
-            self._standby.cli("acls", "create", f"--allow-principal={principal}", resource, f"--operation={operation}")
+        Standby(target, self._deployment, self._verdict).prepare("primary", report)
 
     def _promote(self, link: str) -> None:
         deployment, source, target = self._deployment, self._deployment.site, self._standby
@@ -248,44 +187,6 @@ class Steps:
             match = re.search(rf"^{topic}: .* after (\S+ \S+Z) may be missing", guarantee.report, re.MULTILINE)
             since = datetime.fromisoformat(match[1]).timestamp() if match else guarantee.switched
             guarantee.records_until[topic] = max(since, guarantee.records_until[topic])
-
-    def _repair_capture_without_slot(self) -> None:
-        """Follows "Change capture" in backup.md if the slot has passed the last offset that the link copied."""
-        site, postgres = self._deployment.site, self._deployment.postgres
-        if not self._is_slot_ahead():
-            return
-        self._deployment.stop_payments()
-        manual.run(site, f"platform connectors stop {CAPTURE}")
-        postgres.sql("SELECT pg_drop_replication_slot('shop')")
-        manual.run(site, f"platform connectors reset-offsets {CAPTURE}")
-        manual.run(site, f"platform connectors alter {CAPTURE} --set snapshot.mode=no_data")
-        manual.run(site, f"platform connectors resume {CAPTURE}")
-        wait_for("change capture to run", lambda: connector_state(site, CAPTURE)[0] == "RUNNING")
-        condition = f"id > {max(self._checks.changes())}"
-        manual.run(site, f"platform connectors snapshot {CAPTURE} --table public.payments --where '{condition}'")
-
-    def _repair_capture_with_slot(self) -> None:
-        if self._is_slot_ahead():
-            self._deployment.postgres.sql(
-                "SELECT pg_drop_replication_slot('shop')",
-                "SELECT pg_copy_logical_replication_slot('shop_backup', 'shop')",
-            )
-            manual.run(self._deployment.site, f"platform connectors restart {CAPTURE}")
-
-    def _is_slot_ahead(self) -> bool:
-        """Waits until change capture either delivers a new row or fails."""
-        site = self._deployment.site
-        row = int(self._deployment.postgres.sql("INSERT INTO payments (amount) VALUES (3) RETURNING id"))
-
-        def has_outcome() -> bool:
-            return connector_state(site, CAPTURE)[0] == "FAILED" or row in self._checks.changes()
-
-        wait_for("change capture to continue or fail", has_outcome)
-        state, error = connector_state(site, CAPTURE)
-        if state == "FAILED":
-            self._verdict.require("is already at" in error, f"Change capture failed for another cause: {error}")
-            print(f"  Change capture reports: {error.splitlines()[0]}")
-        return state == "FAILED"
 
     def _verify(self, guarantee: Guarantee) -> None:
         deployment, checks = self._deployment, self._checks
