@@ -57,6 +57,8 @@ class Checks:
     stored: dict[str, set[int]] = field(default_factory=dict)
     # The results of the queries that a failover has stopped with a cause.
     stopped_queries: set[str] = field(default_factory=set)
+    # The operator has accepted that the stream query is inexact up to this order.
+    last_inexact_order: int = 0
     # The repeated changes and dead letters that an earlier step has allowed.
     _repeated_changes: Counter[int] = field(default_factory=Counter)
     _repeated_letters: set[int] = field(default_factory=set)
@@ -95,7 +97,8 @@ class Checks:
                 self.verdict.require(query["state"] == "PAUSED", f"The stopped {query['id']} is {query['state']}.")
             elif query["state"] == "PAUSED" and guarantee.is_failover:
                 self.stopped_queries.add(topic)
-                self.verdict.require(query["id"] in guarantee.report, f"The failover did not name {query['id']}.")
+                is_reported = f"query {query['id']} is paused" in guarantee.report
+                self.verdict.require(is_reported, f"The failover did not report that {query['id']} is paused.")
             if topic in self.stopped_queries:
                 description = self.deployment.site.admin.sql(f"EXPLAIN {query['id']};")["queryDescription"]
                 cause = description.get("warning") or description.get("queryErrors")
@@ -221,7 +224,8 @@ class Checks:
             return None
         expected = Counter(number for number in self.stored[ORDERS] if plain_order(number)["amount"] > LARGE_AMOUNT)
         actual = Counter(json.loads(one.value())["NUMBER"] for one in read(self.deployment.shop, LARGE))
-        return listed("The stream lacks orders", expected - actual) or listed("Extra in the stream", actual - expected)
+        wrong = [number for number in (expected - actual) + (actual - expected) if number > self.last_inexact_order]
+        return listed("The stream query lacks or repeats orders", wrong)
 
     def _missing_changes(self) -> str | None:
         rows = set(map(int, self.deployment.postgres.sql("SELECT id FROM payments").split()))

@@ -8,11 +8,11 @@ from pathlib import Path
 
 import capture
 import manual
-from checks import Checks, Guarantee, connector_state, job_of, read
-from deployment import CONNECTORS, EXPORT, MIRRORED, NOTIFY, Deployment
+from checks import Checks, Guarantee, connector_state, job_of, queries, read
+from deployment import CONNECTORS, EXPORT, LARGE, MIRRORED, NOTIFY, Deployment
 from endpoint import SINK, WEBHOOK
 from hosts import wait_for
-from load import DAY_MS, EVENTS, INPUTS, WORK
+from load import DAY_MS, EVENTS, INPUTS, ORDERS, WORK
 from manual import BACKUP_GUIDE, FAILOVER, GO_BACK, LINK_GUIDE, LOST_CLUSTER, MOVE_IN, RUNBOOK
 from sites import REST, Site
 from standby import Standby
@@ -82,9 +82,10 @@ class Steps:
         self._verdict.require(EVENTS in offsets, f"The sink's group has no offsets:\n{offsets}")
         guarantee.is_failover = True
         self._require_reported_loss(guarantee)
-        self._require_named(guarantee.report, "work", "notify", *CONNECTORS)
+        guarantee.report += self._wait_for_outcomes(target, "primary")
         capture.repair_without_slot(self._checks)
         self._verify(guarantee)
+        self._resume_stream_query()
 
     def restore(self) -> None:
         deployment, site = self._deployment, self._deployment.site
@@ -134,6 +135,14 @@ class Steps:
         manual.create_link(source, target, script)
         Standby(target, self._deployment, self._verdict).prepare("primary", report)
 
+    def _resume_stream_query(self) -> None:
+        """Accepts the gap, as the query's cause suggests. The query must be exact for all later orders."""
+        site, checks = self._deployment.site, self._checks
+        if LARGE in checks.stopped_queries:
+            manual.run(site, f"platform sql --execute 'RESUME {queries(site)[LARGE]['id']};'")
+            checks.stopped_queries.remove(LARGE)
+            checks.last_inexact_order = max(checks.stored[ORDERS])
+
     def _promote(self, link: str) -> None:
         deployment, source, target = self._deployment, self._deployment.site, self._standby
         endpoint = deployment.endpoint
@@ -148,7 +157,7 @@ class Steps:
         report = manual.run(target, LINK_GUIDE.block(MOVE_IN, 4).replace("move", link))
         guarantee = self._checks.everything_so_far()
         guarantee.report, guarantee.switched = report, time.time()
-        self._require_named(report, "work", "notify", *CONNECTORS)
+        self._wait_for_outcomes(target, link)
         self._compare_topics(source, target)
         deployment.site, self._standby = target, source
         # The source's webhook still exists, so these events show if the target's webhook waits.
@@ -178,8 +187,20 @@ class Steps:
 
         wait_for("jobs in every state", has_every_state)
 
-    def _require_named(self, report: str, *items: str) -> None:
-        self._verdict.require_none("The command omits", [item for item in items if not manual.names(report, item)])
+    def _wait_for_outcomes(self, site: Site, link: str) -> str:
+        """The commands wait only 30 seconds for the services. `describe` has the later outcomes too."""
+        items = ["queue work", "queue notify", "query CTAS_TOTALS", "query CSAS_LARGE"]
+        items += [f"connector {name}" for name in CONNECTORS]
+
+        def outcomes() -> str:
+            return "\n".join(manual.describe_link(site, link)["services"])
+
+        def missing_outcomes() -> str | None:
+            text = outcomes()
+            return listed("The link reports no outcome", [item for item in items if item not in text])
+
+        self._verdict.eventually(missing_outcomes)
+        return outcomes()
 
     def _require_reported_loss(self, guarantee: Guarantee) -> None:
         """Only the records after the time that the failover names for a topic may be missing."""
