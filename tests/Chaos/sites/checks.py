@@ -125,9 +125,6 @@ class Checks:
         while endpoint.violations:
             self.verdict.fail(endpoint.violations.pop())
 
-    def dead_letters(self) -> list[dict[str, Any]]:
-        return self.deployment.shop.call("GET", REST, f"{WORK}/dead-letters?from_offset=0&max_records=1000")["data"]
-
     def changes(self) -> Counter[int]:
         return Counter(json.loads(one.value())["after"]["id"] for one in read(self.deployment.shop, PAYMENTS))
 
@@ -188,7 +185,7 @@ class Checks:
         self.verdict.require_none("The queue delivered delayed jobs early", early)
 
     def _check_dead_letters(self, guarantee: Guarantee) -> None:
-        letters = Counter(job_of(letter) for letter in self.dead_letters())
+        letters = Counter(job_of(letter) for letter in dead_letters(self.deployment.shop))
         worker = self.deployment.worker
         self.verdict.require_none("Missing dead letters", self._jobs(REJECT) - letters.keys())
         # The dead-letter topic can be ahead of the other copies, so it can have the letter of a lost or repeated job.
@@ -249,6 +246,10 @@ def committed_offsets(site: Site, group: str, topic: str) -> list[int]:
     with contextlib.closing(Consumer({**site.admin.kafka(), "group.id": group})) as consumer:
         partitions = [TopicPartition(topic, number) for number in range(PARTITIONS)]
         return [one.offset for one in consumer.committed(partitions, timeout=60)]
+
+
+def dead_letters(client: Client) -> list[dict[str, Any]]:
+    return client.call("GET", REST, f"{WORK}/dead-letters?from_offset=0&max_records=1000")["data"]
 
 
 def job_of(letter: dict[str, Any]) -> int:

@@ -8,7 +8,7 @@ from pathlib import Path
 
 import capture
 import manual
-from checks import Checks, Guarantee, connector_state, job_of, queries, read
+from checks import Checks, Guarantee, connector_state, dead_letters, job_of, queries, read
 from deployment import CONNECTORS, EXPORT, LARGE, MIRRORED, NOTIFY, Deployment
 from endpoint import SINK, WEBHOOK
 from hosts import wait_for
@@ -172,13 +172,15 @@ class Steps:
     def _compare_topics(self, source: Site, target: Site) -> None:
         def dump(site: Site, topic: str) -> set[tuple[object, ...]]:
             return {
-                (one.partition(), one.offset(), one.timestamp(), one.key(), one.value(), str(one.headers()))
+                (one.partition(), one.offset(), one.timestamp(), one.key(), one.value())
                 for one in read(site.admin, topic)
             }
 
         for topic in MIRRORED:
             different = dump(source, topic) ^ dump(target, topic)
             self._verdict.require_none(f"{topic} differs between the sites", {one[:2] for one in different})
+        # Only dead letters have headers. confluent_kafka 1.7 corrupts the interpreter when it returns a null header.
+        self._verdict.require(dead_letters(source.admin) == dead_letters(target.admin), "The dead letters differ.")
 
     def _require_every_job_state(self) -> None:
         def has_every_state() -> bool:
@@ -231,7 +233,7 @@ class Steps:
 
     def _redrive(self) -> None:
         """The oldest dead letter is from an earlier site. The next site must not list it again."""
-        letter, worker = self._checks.dead_letters()[0], self._deployment.worker
+        letter, worker = dead_letters(self._deployment.shop)[0], self._deployment.worker
         job = job_of(letter)
         worker.redriven.add(job)
         self._deployment.shop.call("POST", REST, f"{WORK}/dead-letters:redrive", {"offsets": [letter["offset"]]})
