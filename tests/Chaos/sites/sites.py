@@ -119,7 +119,8 @@ class Client(Login):
     site: Site
 
     def kafka(self) -> dict[str, object]:
-        return {**super().kafka(), "bootstrap.servers": self.site.servers}
+        # librdkafka reports a partition's end only after an empty fetch, which a long wait prevents under load.
+        return {**super().kafka(), "bootstrap.servers": self.site.servers, "fetch.wait.max.ms": 20}
 
     def call(self, method: str, port: int, path: str, body: object = None, key: str | None = None) -> Any:
         """Retries an outage while the site runs. `key` is the idempotency key."""
