@@ -1,6 +1,6 @@
 namespace Platform.Connect.Tests;
 
-/// <summary>Each case follows one remedy for a source whose topic does not exist, and compares the data.</summary>
+/// <summary>Each case follows one remedy for a missing topic or partition of a source, and compares the data.</summary>
 public sealed class MissingTopicTests(MissingTopicTests.Broker kafka) : IClassFixture<MissingTopicTests.Broker>
 {
     [Theory]
@@ -32,6 +32,23 @@ public sealed class MissingTopicTests(MissingTopicTests.Broker kafka) : IClassFi
         await Eventually.TrueAsync(async () => (await kafka.Admin.ListTopicsAsync()).Any(topic => topic.Name == name));
         await Eventually.AssertAsync(async () =>
             Assert.Equal(["a", "b"], (await kafka.ReadAllAsync(name)).Select(record => record.Value)));
+    }
+
+    [Fact]
+    public async Task The_advised_partitions_receive_each_record_once()
+    {
+        var name = kafka.NewName("small");
+        await kafka.Admin.CreateTopicsAsync([new NewTopic(name, 1, 1)]).ThrowIfAnyFailed();
+        await using var worker = await TestWorker.StartAsync(kafka.NewCluster());
+        await worker.PutAsync(name, WorkerApi.Counter(
+            name, ("count", "3"), ("partition", "2"), ("producer.override.max.block.ms", "2000")));
+        Assert.Contains("Add partitions to the topic", (string?)(await worker.TasksAsync(name, "FAILED"))[0]!["trace"]);
+
+        await kafka.Admin.CreatePartitionsAsync([new NewPartitions(name, 3)]).ThrowIfAnyFailed();
+        await worker.CallAsync("POST", $"/connectors/{name}/tasks/0/restart");
+
+        await Eventually.AssertAsync(async () =>
+            Assert.Equal([1, 2, 3], (await kafka.ReadAllAsync(name)).Select(record => record.Count.Number)));
     }
 
     public sealed class Broker : KafkaFixture

@@ -33,6 +33,11 @@ public sealed class CounterSource : SourceConnector
         private readonly string _topic = context.Config.Get(Topic);
         private readonly long _count = context.Config.Get(Count);
         private readonly long _failAt = context.Config.Get(FailAt);
+
+        // Like "lanes", this config is not declared.
+        private readonly int? _topicPartition =
+            int.TryParse(context.Config.Values.GetValueOrDefault("partition"), out var partition) ? partition : null;
+
         private long _last;
 
         public override async ValueTask StartAsync(CancellationToken cancellation) =>
@@ -49,6 +54,7 @@ public sealed class CounterSource : SourceConnector
                 records.Add(new SourceRecord
                 {
                     Topic = _topic,
+                    Partition = _topicPartition,
                     Key = new(Schema.String, lane),
                     Value = new(Row, Row.NewStruct(lane, _last)),
                     SourcePartition = _partition,
