@@ -69,6 +69,32 @@ public sealed class SeveralServersTests(DevFixture dev) : IClassFixture<DevFixtu
     }
 
     [Fact]
+    [Trait("Suite", "Slow")]
+    public async Task A_query_that_a_shutdown_interrupts_gives_all_rows_on_the_advised_other_server()
+    {
+        var port = Ports.Free();
+        await using var stopping = await StartAsync(port);
+        using var api = new SqlApi($"http://127.0.0.1:{port}");
+        using var other = new SqlApi(dev.SqlUrl);
+        await other.RunAsync(SqlApi.Stream("wide"));
+        await other.InsertAsync("wide", Enumerable.Range(0, 50).Select(static n => $$"""{"k":"a","n":{{n}}}"""));
+        // The rows exceed the buffers of the connection, so the query waits for the client.
+        const string Query = "SELECT n, LPAD('', 1000000, 'x') FROM 'wide';";
+        var (_, interrupted) = await api.SubscribeAsync(Query);
+
+        var exit = stopping.TerminateAsync();
+        await Eventually.TrueAsync(async () => !await Ports.IsListeningAsync(port));
+
+        Assert.Contains("Run the query again later, or on another server", (await LinesOfAsync(interrupted))[^1]);
+        var rows = await LinesOfAsync((await other.SubscribeAsync(Query)).Rows);
+        Assert.Equal(Enumerable.Range(0, 50), rows.Select(static row => (int)JsonNode.Parse(row)![0]!));
+        Assert.Equal(0, await exit);
+
+        static async Task<string[]> LinesOfAsync(StreamReader reader) =>
+            (await reader.ReadToEndAsync()).Split('\n', StringSplitOptions.RemoveEmptyEntries);
+    }
+
+    [Fact]
     public async Task Definitions_and_queries_survive_a_crash_of_platform_dev()
     {
         using (var before = new SqlApi(dev.SqlUrl))
