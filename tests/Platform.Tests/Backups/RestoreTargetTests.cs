@@ -54,7 +54,7 @@ public sealed class RestoreTargetTests(CliFolder cli, ClusterPair clusters) : Ba
 
         Assert.Equal("0:statement", await Target.ValuesAsync(Commands));
         await Eventually.EqualAsync("", () => Target.OwnConfigsAsync(Commands));
-        Assert.Contains($"these already exist: {Commands}", (await TryRestoreAsync()).Errors);
+        Assert.Contains($"these already exist: {Commands}", (await TryRestoreAsync($"--topic {Commands}")).Errors);
     }
 
     [Fact]
