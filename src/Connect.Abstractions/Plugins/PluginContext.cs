@@ -26,6 +26,9 @@ public sealed record PluginContext(Config Config)
     /// <summary>The worker's files that connectors may use.</summary>
     public FileAccessPolicy Files { get; init; } = FileAccessPolicy.Unrestricted;
 
+    /// <summary>Returns the worker's own access to its cluster's schema registry, or null.</summary>
+    internal Func<Serialization.Registry.SchemaRegistryOptions?> ReadRegistry { get; init; } = static () => null;
+
     internal TaskNotices Notices { get; init; } = new();
 
     /// <summary>Logs a problem once, and shows it in the task's status until its subject is set to null.</summary>

@@ -1,4 +1,5 @@
 using Platform.Client.Configuration;
+using Platform.Serialization.Registry;
 
 namespace Platform.Connect.Configuration;
 
@@ -27,6 +28,8 @@ internal sealed class WorkerConfig
         KafkaProperties.ThrowIfAny(PluginValidation.CheckKeys(keys, Values).Select(error => error.Message).DefaultIfEmpty(CrossKeyProblem()).OfType<string>());
 
         var declared = keys.Select(key => key.Name).Except([WorkerKeys.BootstrapServers.Name]).ToHashSet();
+        if (Values.IsSet(WorkerKeys.Registry))
+            declared.UnionWith(RegistryProperties.Select(property => property.Key));
         string[] prefixes = [.. PluginPrefixes, .. ClientPrefixes, .. TopicPrefixes];
         var clientProperties = Values.Values.Where(property =>
             !declared.Contains(property.Key) && !prefixes.Any(prefix => property.Key.StartsWith(prefix, StringComparison.Ordinal)));
@@ -55,7 +58,24 @@ internal sealed class WorkerConfig
     /// <summary>The configs that have no effect.</summary>
     public IReadOnlyList<string> Ignored => _ignored;
 
+    private IEnumerable<KeyValuePair<string, string>> RegistryProperties =>
+        Values.Values.Where(property => PropertyGroups.Of(property.Key) == PropertyGroup.Registry);
+
     public T Get<T>(ConfigKey<T> key) => Values.Get(key);
+
+    /// <summary>Earlier releases have ignored these configs, so an invalid one does not stop the worker.</summary>
+    /// <exception cref="ConfigException">One of the registry's configs is invalid.</exception>
+    public SchemaRegistryOptions? ReadRegistry()
+    {
+        try
+        {
+            return Values.IsSet(WorkerKeys.Registry) ? SchemaRegistryOptions.FromProperties(RegistryProperties) : null;
+        }
+        catch (FormatException error)
+        {
+            throw new ConfigException(WorkerKeys.Registry.Name, $"In the worker's configs: {error.Message}");
+        }
+    }
 
     public TimeSpan Duration(ConfigKey<int> key) => TimeSpan.FromMilliseconds(Get(key));
 

@@ -24,6 +24,10 @@ internal static class WorkerKeys
     public static readonly ConfigKey<string> HeaderConverter = ConfigKey.String("header.converter", "The default converter for headers.",
         "org.apache.kafka.connect.storage.SimpleHeaderConverter");
 
+    public static readonly ConfigKey<string?> Registry = ConfigKey.OptionalString("schema.registry.url",
+        "The schema registry of this cluster, for cluster links. They also use the worker's schema.registry.ssl.*, "
+        + "basic.auth.* and bearer.auth.* for it.");
+
     public static readonly ConfigKey<IReadOnlyList<string>> PluginPath =
         ConfigKey.List("plugin.path", "Directories with .NET plugins, one in each subdirectory.");
 

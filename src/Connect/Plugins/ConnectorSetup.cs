@@ -64,6 +64,7 @@ internal sealed class ConnectorSetup
         Time = Worker.Time,
         Kafka = Clients.Admin(Item),
         Files = Worker.Config.Files,
+        ReadRegistry = Worker.Config.ReadRegistry,
         Notices = Notices,
     };
 

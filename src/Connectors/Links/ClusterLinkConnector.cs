@@ -76,7 +76,8 @@ public sealed partial class ClusterLinkConnector : SourceConnector
         "The registry whose schemas are copied. Its other client configs also follow the prefix source.");
 
     internal static readonly ConfigKey<string?> TargetRegistry = ConfigKey.OptionalString("target.schema.registry.url",
-        "The registry that receives the schemas. Its other client configs also follow the prefix target.");
+        "The registry that receives the schemas. Its other client configs also follow the prefix target. Without any, "
+        + "the link uses those of the worker's schema.registry.url, if that is the same registry.");
 
     internal static readonly ConfigKey<bool> SyncsKeys = ConfigKey.Boolean(LinkCreation.KeySyncConfig,
         "Whether the registry's keys for field-level encryption are copied. The CLI and the dashboard set it to true "

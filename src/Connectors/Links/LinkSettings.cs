@@ -1,6 +1,7 @@
 using System.IO.Enumeration;
 using Platform.Client;
 using Platform.Client.Admin;
+using Platform.Client.Configuration;
 using Platform.Client.Metadata;
 using Platform.Connectors.Mirror;
 using Platform.Connectors.Registry;
@@ -50,7 +51,7 @@ internal sealed class LinkSettings
         if (Config.Get(ClusterLinkConnector.TargetRegistry) is null)
             throw new ConfigException(
                 ClusterLinkConnector.TargetRegistry.Name, "Schemas need a registry in the target.");
-        Registries = (RegistryOptions("source."), RegistryOptions("target."));
+        Registries = (RegistryOptions("source."), TargetRegistryOptions());
     }
 
     public PluginContext Context { get; }
@@ -116,6 +117,17 @@ internal sealed class LinkSettings
         && (_includedConfigs.Count == 0 || _includedConfigs.Contains(name) || InheritedConfigs.Names.Contains(name));
 
     public bool IncludesGroup(string group) => !_excludedGroups.Any(pattern => Matches(pattern, group));
+
+    // The worker's options include its URLs, so its credentials never reach a URL that a connector has chosen.
+    private SchemaRegistryOptions TargetRegistryOptions()
+    {
+        var given = RegistryOptions("target.");
+        var hasOnlyUrl = Config.WithPrefix("target.").Values.Keys
+            .Count(name => PropertyGroups.Of(name) == PropertyGroup.Registry) == 1;
+        if (!hasOnlyUrl || given.Urls.Any(url => url.UserInfo.Length > 0) || Context.ReadRegistry() is not { } own)
+            return given;
+        return own.Urls.Intersect(given.Urls).Any() ? own with { TimeProvider = Context.Time } : given;
+    }
 
     private SchemaRegistryOptions RegistryOptions(string prefix) =>
         RegistryConfig.ClientOptions(Context with { Config = Config.WithPrefix(prefix) });

@@ -7,6 +7,7 @@ using Platform.Connectors.Links;
 using Platform.Hosting;
 using Platform.Operations.Admin;
 using Platform.Operations.Copying;
+using Platform.Serialization.Registry;
 
 namespace Platform.Commands.Links;
 
@@ -70,7 +71,10 @@ internal static class CreateLinkCommand
         await ConnectorsCommand.RequireValidAsync(connect, config, "link", cancellation);
         if (parsed.GetValue(DryRun))
         {
-            await SurveyAsync(admin, name, config, output, cancellation);
+            // The operator's credentials take the place of the worker's, unless --set names the registry.
+            var isSet = KeyValues.ParseAll(parsed.GetValue(Set))
+                .Any(one => one.Key == LinkCreation.TargetRegistryConfig);
+            await SurveyAsync(admin, name, config, () => isSet ? null : RegistryOf(parsed), output, cancellation);
             return;
         }
         await connect.CreateAsync(new ConnectorDefinition(name, config, null), cancellation);
@@ -94,25 +98,31 @@ internal static class CreateLinkCommand
             IsReversed = parsed.GetValue(Reverse),
             Overrides = KeyValues.ParseAll(parsed.GetValue(Set)),
         };
-        return link.ToConfig(() =>
-        {
-            // The operator's own credentials for that registry must not end up in a connector.
-            using var target = new Connection(parsed).OpenRegistry();
-            return string.Join(',', target.Options.Urls.Select(Serialization.Registry.RegistryHttp.WithoutCredentials));
-        });
+        // The operator's own credentials for that registry must not end up in a connector.
+        return link.ToConfig(() => string.Join(',', RegistryOf(parsed).Urls.Select(RegistryHttp.WithoutCredentials)));
+    }
+
+    private static SchemaRegistryOptions RegistryOf(ParseResult parsed)
+    {
+        using var target = new Connection(parsed).OpenRegistry();
+        return target.Options;
     }
 
     private static async Task SurveyAsync(
-        AdminClient target, string name, Dictionary<string, string> config, Output output,
-        CancellationToken cancellation)
+        AdminClient target, string name, Dictionary<string, string> config, Func<SchemaRegistryOptions?> registry,
+        Output output, CancellationToken cancellation)
     {
         LinkSettings settings;
         try
         {
             // The variables are meant for the workers' providers. Unresolved, they would be sent as passwords.
             var resolved = ConfigProviders.Resolve(config.Append(new("config.providers", "env,file,directory")));
-            settings = new LinkSettings(
-                new PluginContext(new Config(resolved)) { ConnectorName = name, Kafka = target.Cluster.Options });
+            settings = new LinkSettings(new PluginContext(new Config(resolved))
+            {
+                ConnectorName = name,
+                Kafka = target.Cluster.Options,
+                ReadRegistry = registry,
+            });
         }
         catch (FormatException error)
         {

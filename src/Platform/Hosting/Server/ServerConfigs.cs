@@ -74,6 +74,12 @@ internal sealed class ServerConfigs(ServerOptions options, Bundle bundle, Server
             [DistributedKeys.ExactlyOnce.Name] = "enabled",
             [WorkerKeys.PluginPath.Name] = files.ConnectorPlugins,
         };
+        // A link writes the schemas of its source as the worker, which may alter the cluster.
+        var registry = SiteService.Registry;
+        defaults[registry.UrlProperty] =
+            string.Join(',', bundle.NearestFirst.Select(host => host.Url(Shared[registry.Port])));
+        defaults[$"{registry.Prefix}ssl.truststore.location"] = files.Truststore;
+        defaults[$"{registry.Prefix}basic.auth.user.info"] = UserInfoOf(ServiceAccount.Connect);
         var shared = options.Overrides.Http.Where(one => ConnectSettings.SharedKeys.Any(key => key.Name == one.Key));
         var configs = Merge(Merge(defaults, shared), options.Overrides.Connect);
         // The server's own directory has the CA for converters. It is last, because the first resolves relative paths.
@@ -101,6 +107,8 @@ internal sealed class ServerConfigs(ServerOptions options, Bundle bundle, Server
     private string ClientFile(ServiceAccount account) => files.WriteProperties($"{account.User}-client", LoginOf(account));
 
     private string KeyIdOf(ServiceAccount account) => UserApiKeySecret.IdOf(ServiceSecrets[account.User])!;
+
+    private string UserInfoOf(ServiceAccount account) => $"{KeyIdOf(account)}:{ServiceSecrets[account.User]}";
 
     private Dictionary<string, string> Http(ServiceAccount account)
     {
@@ -134,7 +142,7 @@ internal sealed class ServerConfigs(ServerOptions options, Bundle bundle, Server
             .Select(host => host.Url(Shared[service.Port]));
         configs[service.UrlProperty] = string.Join(',', others.Prepend(bundle.Host.Url(Shared[service.Port])));
         configs[$"{service.Prefix}ssl.truststore.location"] = files.Truststore;
-        configs[$"{service.Prefix}basic.auth.user.info"] = $"{KeyIdOf(account)}:{ServiceSecrets[account.User]}";
+        configs[$"{service.Prefix}basic.auth.user.info"] = UserInfoOf(account);
         if (service == SiteService.Registry)
             configs[HttpConfigs.Callers.RegistryLoginSource.Name] = "USER_INFO";
     }
