@@ -25,6 +25,10 @@ internal sealed record RestoreOptions(BackupScope Scope)
 
 /// <summary>What a restore has written, or would write.</summary>
 internal sealed record RestoreResult(
-    int Backup, IReadOnlyList<RestoredTopic> Topics, int Groups, bool HasSchemas, int Acls, int Quotas, IReadOnlyList<string> UsersWithoutPassword);
+    int Backup, IReadOnlyList<RestoredTopic> Topics, int Groups, bool HasSchemas, int Acls, int Quotas, IReadOnlyList<string> UsersWithoutPassword)
+{
+    /// <summary>What has become of each queue, query and connector that a running service has imported.</summary>
+    public IReadOnlyList<string> Services { get; init; } = [];
+}
 
 internal sealed record RestoredTopic(string Name, string Source, int Partitions, int ReplicationFactor, long Bytes);

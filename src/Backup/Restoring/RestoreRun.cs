@@ -17,7 +17,9 @@ internal sealed class RestoreRun(AdminClient admin, IBackupStore store, RestoreO
     {
         var manifest = await new BackupSelector(new BackupCatalog(store), options, progress).SelectAsync(cancellation);
         var checks = new TargetChecks(admin, progress);
-        var (all, existing) = await PlanAsync(manifest, checks, cancellation);
+        var services = new ServiceRestore(admin, manifest, progress);
+        var all = await PlanAsync(manifest, checks, services, cancellation);
+        var existing = await checks.RestoreIdsAsync(all, cancellation);
         var unused = await checks.FindUnusedAsync(all, existing, cancellation);
         TargetChecks.CheckNames(all.Except(unused), existing);
         var merged = all.Find(plan => plan.IsSchemas && existing.GetValueOrDefault(plan.Name) == "");
@@ -61,17 +63,18 @@ internal sealed class RestoreRun(AdminClient admin, IBackupStore store, RestoreO
             await new ClusterConfigs(admin, progress).WriteAsync(defaults, cancellation);
             // After the records, because a quota or an ACL can also restrict this client.
             await WriteAccessAsync(quotas, acls, cancellation);
+            await services.HandOverAsync(plans, cancellation);
             await topics.FinishAsync(cancellation);
-            return result;
         }
         catch (Exception error) when (error is KafkaException or IOException)
         {
             throw new BackupException($"{error.Message.TrimEnd('.')}. The restore is unfinished; repeat the command to continue", error);
         }
+        return result with { Services = await services.FinishAsync(cancellation) };
     }
 
-    private async Task<(List<TopicPlan> Plans, Dictionary<string, string> RestoreIds)> PlanAsync(
-        Manifest manifest, TargetChecks checks, CancellationToken cancellation)
+    private async Task<List<TopicPlan>> PlanAsync(
+        Manifest manifest, TargetChecks checks, ServiceRestore services, CancellationToken cancellation)
     {
         var brokers = await checks.CheckBrokersAsync(cancellation);
         var plans = TopicPlan.For(manifest, options, brokers);
@@ -83,17 +86,11 @@ internal sealed class RestoreRun(AdminClient admin, IBackupStore store, RestoreO
             _untilMs = untilMs;
             plans = TopicPlan.For(manifest, options with { UntilMs = untilMs }, brokers);
         }
-        // A running dashboard creates its topics at once, and must not block the restore of everything else.
-        // If the operator has asked for one of them by name, it is an error like any existing topic.
-        var ofDashboard = plans.FindAll(plan => plan.Kind?.Owner == TopicKinds.Dashboard.Owner
-            && !options.Scope.Topics.Contains(plan.Name)
-            && restoreIds.GetValueOrDefault(plan.Name) == "");
-        foreach (var plan in ofDashboard)
-        {
-            progress.Warn($"topic {plan.Name} is not restored, because this cluster's dashboard has created it. "
-                + $"To restore a copy, use --topic {plan.Name} --rename {plan.Name}=NEW");
-        }
-        return ([.. plans.Except(ofDashboard)], restoreIds);
+        // If the operator has asked for a service's topic by name, it is an error like any existing topic.
+        var inUse = plans.FindAll(plan => restoreIds.GetValueOrDefault(plan.Name) == ""
+            && !_scope.Topics.Contains(plan.Source.Name));
+        var unused = await checks.FindUnusedAsync(inUse, restoreIds, cancellation);
+        return services.Divert(plans, [.. inUse.Except(unused)]);
     }
 
     private List<GroupEntry> Groups(Manifest manifest, List<TopicPlan> plans) =>

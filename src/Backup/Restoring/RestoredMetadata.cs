@@ -34,6 +34,13 @@ internal static class RestoredMetadata
         {
             var ofSource = new AclBindingFilter(AclResourceType.Topic, plan.Source.Name, AclPatternType.Match);
             var ofTarget = ofSource with { ResourceName = plan.Name };
+            if (plan.Standby is not null)
+            {
+                // The service's own topic keeps its ACLs, and its copy has the same secrets.
+                added.AddRange(manifest.Acls.Where(acl => ofSource.Matches(acl) && acl.Permission == AclPermission.Deny)
+                    .Select(acl => acl with { ResourceName = plan.Name, PatternType = AclPatternType.Literal }));
+                continue;
+            }
             acls.RemoveAll((ofSource with { PatternType = AclPatternType.Literal }).Matches);
             added.AddRange(manifest.Acls.Where(acl => ofSource.Matches(acl) && (hasChosenTopics || !ofTarget.Matches(acl)))
                 .Select(acl => acl with { ResourceName = plan.Name, PatternType = AclPatternType.Literal }));

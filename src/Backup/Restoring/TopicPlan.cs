@@ -45,10 +45,13 @@ internal sealed class TopicPlan
 
     public TopicEntry Source { get; }
 
-    public string Name { get; }
+    public string Name { get; private set; }
 
     /// <summary>Null unless a service uses the topic under its new name.</summary>
-    public TopicKind? Kind { get; }
+    public TopicKind? Kind { get; private set; }
+
+    /// <summary>Set if a running service imports the topic's records.</summary>
+    public StandbyTopic? Standby { get; private set; }
 
     /// <summary>True for the schema registry's topic.</summary>
     public bool IsSchemas { get; }
@@ -101,6 +104,15 @@ internal sealed class TopicPlan
             kept.Add($"{name}={value}");
         }
         return kept;
+    }
+
+    public TopicPlan AsStandby(StandbyTopic standby)
+    {
+        var copy = (TopicPlan)MemberwiseClone();
+        copy.Name = standby.Name;
+        copy.Kind = TopicKinds.Standby;
+        copy.Standby = standby;
+        return copy;
     }
 
     public NewTopic ToNewTopic() => new(Name, Scans.Count, (short)ReplicationFactor) { Configs = Configs };

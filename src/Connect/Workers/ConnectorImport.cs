@@ -2,6 +2,7 @@ using System.Text;
 using Platform.Connect.Configuration;
 using Platform.Connect.Herding;
 using Platform.Connect.Storage;
+using Platform.Operations;
 using Platform.Operations.Admin;
 using Platform.Operations.Copying;
 
@@ -36,6 +37,9 @@ internal sealed class ConnectorImport(Worker worker)
 
     private static bool IsSink(ConnectorEntry connector) =>
         connector.Properties.ContainsKey("topics") || connector.Properties.ContainsKey("topics.regex");
+
+    private static string[] TopicsOf(ConnectorEntry connector) => connector.Properties.GetValueOrDefault("topics", "")
+        .Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries);
 
     private static bool HasSameConfigs(ConnectorEntry left, ConnectorEntry right) =>
         left.Properties.ToHashSet().SetEquals(right.Properties);
@@ -105,7 +109,9 @@ internal sealed class ConnectorImport(Worker worker)
         var mayStart = handover.StartsExternalWork(worker.Context.Time.GetUtcNow().ToUnixTimeMilliseconds());
         // Without its offsets, a source that starts at the end of its input would skip records.
         var lacksOffsets = !IsSink(connector) && offsets.Values.All(static offset => offset is null);
-        var starts = wasRunning && mayStart && !lacksOffsets;
+        // A topic that was not copied is missing, or is this cluster's own and has other records.
+        var otherTopics = TopicsOf(connector).Where(one => !handover.Topics.ContainsKey(one)).ToList();
+        var starts = wasRunning && mayStart && !lacksOffsets && otherTopics.Count == 0;
         var target = ConfigRecords.Target(name, starts ? TargetState.Started : TargetState.Stopped);
         await worker.WriteConfigAsync([target, ConfigRecords.Connector(name, connector.Properties)], cancellation);
 
@@ -113,6 +119,11 @@ internal sealed class ConnectorImport(Worker worker)
         var resume = $"Run 'platform connectors resume {name}'";
         if (starts)
             return $"The connector {name} continues. {Repeats}";
+        if (otherTopics.Count > 0)
+        {
+            return $"The connector {name} is stopped, because it reads topics that were not copied: "
+                + $"{Words.Names(otherTopics)}. {resume} if it should read those of this cluster.";
+        }
         if (wasRunning && mayStart)
             return $"The connector {name} is stopped, because the link has no offsets of it. {resume} to start it.";
         return wasRunning

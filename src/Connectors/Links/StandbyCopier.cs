@@ -107,13 +107,13 @@ internal sealed class StandbyCopier(LinkState state) : IAsyncDisposable
     private async Task<int> AppendAsync(
         StandbyTopic standby, TopicPartition from, long start, long end, CancellationToken cancellation)
     {
-        var prefixes = LinkedService.Of(standby.Kind)!.KeyPrefixes;
+        var service = LinkedService.Of(standby.Kind)!;
         var count = 0;
         await foreach (var record in _source.ReadAsync(from, start, end, cancellation))
         {
-            if (prefixes?.Any(prefix => KeyOf(record).StartsWith(prefix, StringComparison.Ordinal)) == false)
+            if (!service.Moves(KeyOf(record)))
                 continue;
-            await SendAsync(standby.CopyOf(record), cancellation);
+            await SendAsync(standby.CopyOf(record, passEnd: count == 0 ? end : null), cancellation);
             count++;
         }
         await FlushAsync(cancellation);

@@ -29,7 +29,10 @@ internal sealed class SettingImport(MonitorOptions options, AdminClient admin, I
     {
         var settings = new Dictionary<string, byte[]?>();
         await foreach (var record in handover.Definitions.ReadAsync(options.Client, cancellation))
-            settings[KeyOf(record.Key)] = record.Value?.ToArray();
+        {
+            if (KeyOf(record.Key) is var key && LinkedService.Dashboard.Moves(key))
+                settings[key] = record.Value?.ToArray();
+        }
         var own = new Dictionary<string, bool>();
         await new StateTopic(TopicKinds.Dashboard, admin, topic)
             .ReadToEndAsync(record => own[KeyOf(record.Key)] = record.Value is not null, cancellation);

@@ -15,6 +15,9 @@ internal readonly record struct IdlePeriod(long FromMs, long UntilMs)
 /// <summary>A standby copy up to the offsets that it had at the handover. A late task cannot add to it.</summary>
 internal sealed record HandedCopy(string Topic, string SourceTopic, IReadOnlyList<long> EndOffsets)
 {
+    /// <summary>Whether a restore has written the copy. A link has the source's offsets in a header.</summary>
+    public bool KeepsOffsets { get; init; }
+
     /// <summary>Reads the records with the offsets that they have in the source.</summary>
     public async IAsyncEnumerable<ConsumeResult> ReadAsync(
         ClientOptions client, [EnumeratorCancellation] CancellationToken cancellation)
@@ -23,14 +26,14 @@ internal sealed record HandedCopy(string Topic, string SourceTopic, IReadOnlyLis
         foreach (var (partition, end) in EndOffsets.Index())
         {
             await foreach (var record in reader.ReadAsync(new(Topic, partition), 0, end, cancellation))
-                yield return record with { Offset = StandbyTopic.SourceOffsetOf(record) };
+                yield return KeepsOffsets ? record : record with { Offset = StandbyTopic.SourceOffsetOf(record) };
         }
     }
 }
 
-/// <summary>Tells a service of the target that all mirror topics of a link have stopped, and what to import.</summary>
+/// <summary>Tells a service what to import, after a restore or once all mirror topics have stopped.</summary>
 /// <param name="Id">The id of the definitions' standby topic, and the number of its earlier handovers.</param>
-/// <param name="Link">The name of the link.</param>
+/// <param name="Link">The name of the link, or of the backup.</param>
 /// <param name="Service">The name of a <see cref="LinkedService"/>.</param>
 /// <param name="TimeMs">When the handover was written.</param>
 /// <param name="IsFailover">Whether no topic was promoted, and the source is taken to be lost.</param>

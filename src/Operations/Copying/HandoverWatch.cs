@@ -22,20 +22,37 @@ internal sealed partial class HandoverWatch(LinkedService service, string ownTop
     // Brokers log each denied request, and a cluster without links needs no ACL for handovers.
     private static readonly TimeSpan DeniedInterval = TimeSpan.FromMinutes(5);
 
+    private static readonly TimeSpan RenewalInterval = TimeSpan.FromMilliseconds(HandoverLog.ClaimMs / 4);
+
     private readonly HandoverLog _log = new(admin);
     private readonly string _server = Guid.NewGuid().ToString("N");
 
     /// <summary>The end offset of the log when it had no work for this server.</summary>
     private long _settledEnd;
 
-    private TimeProvider Time => admin.Cluster.Options.TimeProvider;
+    public TimeProvider Time { get; init; } = admin.Cluster.Options.TimeProvider;
 
     private long NowMs => Time.GetUtcNow().ToUnixTimeMilliseconds();
 
     public Task RunAsync(ServiceImport import, CancellationToken stopping) => WatchAsync(async status =>
     {
-        if (await TryClaimAsync(status, stopping))
-            await ImportAsync(status, import, stopping);
+        if (!await TryClaimAsync(status, stopping))
+            return;
+        using var importing = CancellationTokenSource.CreateLinkedTokenSource(stopping);
+        var renewing = RenewClaimAsync(status.Handover.Id, importing);
+        try
+        {
+            await ImportAsync(status, import, importing.Token);
+        }
+        catch (Exception) when (importing.IsCancellationRequested && !stopping.IsCancellationRequested)
+        {
+            // The claim is lost. The next round shows which server continues.
+        }
+        finally
+        {
+            await importing.CancelAsync();
+            await Background.WhenEnded(renewing);
+        }
     }, stopping);
 
     /// <summary>Calls an action in each round for each handover that this service has not imported.</summary>
@@ -99,12 +116,35 @@ internal sealed partial class HandoverWatch(LinkedService service, string ownTop
 
     private async Task<bool> TryClaimAsync(HandoverStatus status, CancellationToken cancellation)
     {
-        if (status.Claim is { } held && NowMs < held.TimeMs + HandoverLog.ClaimMs)
-            return held.Server == _server;
-        var id = status.Handover.Id;
+        if (status.Claim is { } held && held.Server != _server && NowMs < held.TimeMs + HandoverLog.ClaimMs)
+            return false;
+        // A retry must not append a claim in each round, nor start with one that expires before its renewal.
+        if (status.Claim?.Server == _server && NowMs < status.Claim.TimeMs + RenewalInterval.TotalMilliseconds)
+            return true;
+        return await TryClaimAsync(status.Handover.Id, cancellation);
+    }
+
+    private async Task<bool> TryClaimAsync(string id, CancellationToken cancellation)
+    {
         await _log.AppendAsync(new(id) { Claim = new(_server, NowMs) }, cancellation);
         var current = (await _log.ReadAsync(cancellation)).GetValueOrDefault(id);
         return current is { IsDone: false } && current.Claim?.Server == _server;
+    }
+
+    // One item can take longer than a claim lasts. The import ends as soon as a renewal fails, so that it does not
+    // run beside that of another server.
+    private async Task RenewClaimAsync(string id, CancellationTokenSource importing)
+    {
+        try
+        {
+            do
+                await Task.Delay(RenewalInterval, Time, importing.Token);
+            while (await TryClaimAsync(id, importing.Token).WaitAsync(RenewalInterval, Time, importing.Token));
+        }
+        finally
+        {
+            await importing.CancelAsync();
+        }
     }
 
     private async Task ImportAsync(HandoverStatus status, ServiceImport import, CancellationToken cancellation)
@@ -130,6 +170,7 @@ internal sealed partial class HandoverWatch(LinkedService service, string ownTop
         {
             if (!imported.Add(item))
                 return;
+            cancellation.ThrowIfCancellationRequested();
             var note = await importItem();
             if (note is not null)
                 LogNote(logger, handover.Link, note);
@@ -138,9 +179,9 @@ internal sealed partial class HandoverWatch(LinkedService service, string ownTop
         }
     }
 
-    [LoggerMessage(LogLevel.Warning, "The {Service} of the link {Link} cannot be imported; retrying: {Cause}")]
+    [LoggerMessage(LogLevel.Warning, "The {Service} of {Link} cannot be imported; retrying: {Cause}")]
     private static partial void LogFailure(ILogger logger, string service, string link, string cause);
 
-    [LoggerMessage(LogLevel.Information, "Import from the link {Link}: {Note}")]
+    [LoggerMessage(LogLevel.Information, "Import from {Link}: {Note}")]
     private static partial void LogNote(ILogger logger, string link, string note);
 }

@@ -16,6 +16,7 @@ internal sealed record StandbyTopic(TopicKind Kind, string Link, string SourceTo
     public const int MaxRecordBytes = 64 << 20;
 
     private const string OffsetHeader = "platform.source.offset";
+    private const string PassEndHeader = "platform.source.end";
 
     public string Name => $"{LinkedService.StandbyPrefix(Kind)}{Link}.{SourceTopic}";
 
@@ -33,29 +34,25 @@ internal sealed record StandbyTopic(TopicKind Kind, string Link, string SourceTo
     }
 
     /// <summary>The offset that a copied record has in the source.</summary>
-    public static long SourceOffsetOf(in ConsumeResult record)
-    {
-        foreach (var header in record.Headers)
-        {
-            if (header is { Key: OffsetHeader, Value: { Length: sizeof(long) } value })
-                return BinaryPrimitives.ReadInt64BigEndian(value.Span);
-        }
-        throw new KafkaException(ErrorCode.InvalidRecord,
+    public static long SourceOffsetOf(in ConsumeResult record) => NumberOf(record, OffsetHeader)
+        ?? throw new KafkaException(ErrorCode.InvalidRecord,
             $"A link has not written offset {record.Offset} of {record.TopicPartition}. Delete that topic.");
-    }
+
+    /// <summary>The source's end offset when the link began a pass with this record, or null.</summary>
+    public static long? PassEndOf(in ConsumeResult record) => NumberOf(record, PassEndHeader);
 
     /// <summary>The value of <see cref="MirrorTopic.SourceConfig"/>.</summary>
     public string SourceConfigFor(string identity) => $"{Link}/{identity}";
 
-    public ProducerRecord CopyOf(in ConsumeResult record)
+    public ProducerRecord CopyOf(in ConsumeResult record, long? passEnd = null)
     {
-        var offset = new byte[sizeof(long)];
-        BinaryPrimitives.WriteInt64BigEndian(offset, record.Offset);
+        var offset = HeaderOf(OffsetHeader, record.Offset);
+        RecordHeader[] headers = passEnd is { } end ? [offset, HeaderOf(PassEndHeader, end)] : [offset];
         return new ProducerRecord(Name, record.Value, record.Key)
         {
             Partition = record.TopicPartition.Partition,
             Timestamp = record.Timestamp >= 0 ? record.Timestamp : null,
-            Headers = new RecordHeader[] { new(OffsetHeader, offset) },
+            Headers = headers,
         };
     }
 
@@ -74,5 +71,22 @@ internal sealed record StandbyTopic(TopicKind Kind, string Link, string SourceTo
         {
             Configs = new Dictionary<string, string> { [MirrorTopic.SourceConfig] = SourceConfigFor(identity) },
         };
+    }
+
+    private static RecordHeader HeaderOf(string key, long number)
+    {
+        var value = new byte[sizeof(long)];
+        BinaryPrimitives.WriteInt64BigEndian(value, number);
+        return new(key, value);
+    }
+
+    private static long? NumberOf(in ConsumeResult record, string key)
+    {
+        foreach (var header in record.Headers)
+        {
+            if (header.Key == key && header.Value is { Length: sizeof(long) } value)
+                return BinaryPrimitives.ReadInt64BigEndian(value.Span);
+        }
+        return null;
     }
 }

@@ -35,6 +35,9 @@ internal sealed record LinkedService(string Name, TopicKind Definitions, string 
 
     public IEnumerable<TopicKind> Kinds => Progress is null ? [Definitions] : [Definitions, Progress];
 
+    public bool Moves(string key) =>
+        KeyPrefixes?.Any(prefix => key.StartsWith(prefix, StringComparison.Ordinal)) ?? true;
+
     /// <summary>Starts the names of all standby copies of a kind, so that one ACL covers them.</summary>
     public static string StandbyPrefix(TopicKind kind) => TopicKinds.Standby.NameFor($"{kind.Id}.");
 

@@ -57,7 +57,7 @@ internal sealed class CatalogImport(SqlEngine engine, Handover handover, ImportO
         if (existing is not null)
             return $"The {definition} was not moved, because this cluster has the {existing} on another topic.";
         if (!handover.Topics.ContainsKey(definition.Topic))
-            return $"The {definition} was not moved, because the link has not copied '{definition.Topic}'.";
+            return $"The {definition} was not moved, because its topic '{definition.Topic}' was not copied.";
         await AppendAsync(new() { Source = definition }, deployment: null, cancellation);
         return null;
     }
@@ -96,7 +96,7 @@ internal sealed class CatalogImport(SqlEngine engine, Handover handover, ImportO
     {
         var missing = InputsOf(deployment).Append(query.Sink.Topic).Where(topic => !handover.Topics.ContainsKey(topic));
         if (missing.Distinct().ToList() is [_, ..] topics)
-            return $"the link has not copied {Words.Names(topics)}";
+            return $"it needs topics that were not copied: {Words.Names(topics)}";
         if (Target.Catalog.Sources.GetValueOrDefault(query.Sink.Name)?.Topic != query.Sink.Topic)
             return $"its {query.Sink} was not moved";
         // No query of this cluster can have written to a mirror topic. So one that has this id and the same topics has

@@ -89,11 +89,16 @@ internal sealed class DevSite(PlatformProcess process) : IAsyncDisposable
             ? new { receipts = new[] { $"{message["receipt"]}" } }
             : new { receipts = new[] { $"{message["receipt"]}" }, delay_ms = delayMs });
 
-    /// <summary>Returns both outputs of a command that has succeeded.</summary>
-    public async Task<string> LinksAsync(string command)
+    public Task<string> LinksAsync(string command)
     {
         var connect = command.Split(' ')[0] is "create" or "delete" ? $"--connect {process.Connect}" : "";
-        var result = await CliCluster.RunAsync($"links {command} -b {process.BootstrapServers} {connect}");
+        return RunAsync($"links {command} {connect}".TrimEnd());
+    }
+
+    /// <summary>Returns both outputs of a command that has succeeded.</summary>
+    public async Task<string> RunAsync(string command)
+    {
+        var result = await CliCluster.RunAsync($"{command} -b {process.BootstrapServers}");
         Assert.True(result.ExitCode == 0, result.Output + result.Errors);
         return result.Output + result.Errors;
     }

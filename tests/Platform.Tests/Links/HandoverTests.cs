@@ -4,6 +4,7 @@ using Microsoft.AspNetCore.Builder;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Logging.Abstractions;
 using Platform.Api;
 using Platform.Api.Hosting;
 using Platform.Api.RestProxy.Queues.Storage;
@@ -70,6 +71,59 @@ public sealed class HandoverTests(CliFolder cli, ClusterPair clusters) : LinkTes
         await Eventually.TrueAsync(async () => (await log.ReadAsync(default))[id].IsDone);
 
         Assert.Equal([0, 1], OffsetsOf(await target.ReceiveAsync(2)));
+    }
+
+    [Fact]
+    public async Task A_first_copy_that_was_interrupted_moves_no_queue()
+    {
+        await using var source = await StartQueueAsync("0", "1");
+        await source.ReceiveAsync(2);
+        await using (StartQueueLink())
+            await UntilQueueIsCopiedAsync(groupOffset: 2);
+        var standby = new StandbyTopic(TopicKinds.Queues, Name, TopicKinds.Queues.DefaultName);
+        var end = (await Target.OffsetsAsync(standby.Name, OffsetSpec.Latest))[0];
+        var log = await HandOverAsync(LinkedService.Queues, new(standby.Name, standby.SourceTopic, [end - 1]));
+
+        await using var target = await Proxy.StartAsync(Target, Name);
+
+        var status = await Eventually.MatchAsync(async () => (await log.ReadAsync(default))[Name], one => one.IsDone);
+        Assert.StartsWith("queues: No queue was moved, because the copy lacks records", status.Describe().Single());
+        await target.CallAsync("PUT ", new { topic_name = Name, offset = "earliest" });
+        Assert.Equal([0, 1], OffsetsOf(await target.ReceiveAsync(2)));
+    }
+
+    [Fact]
+    public async Task An_import_that_outlasts_its_claim_does_not_start_in_another_server()
+    {
+        var standby = new StandbyTopic(TopicKinds.Dashboard, Name, Name);
+        var log = await HandOverAsync(LinkedService.Dashboard, new(standby.Name, Name, [0]));
+        var clock = new FakeClock();
+        var imports = 0;
+        var finish = new TaskCompletionSource();
+        using var stop = new CancellationTokenSource();
+        Task WatchAsync() => new HandoverWatch(LinkedService.Dashboard, Name, Target.Admin, NullLogger.Instance)
+        {
+            Time = clock,
+        }.RunAsync(ImportAsync, stop.Token);
+        Task ImportAsync(Handover handover, ImportOnce once, CancellationToken cancellation)
+        {
+            Interlocked.Increment(ref imports);
+            return finish.Task;
+        }
+        var watches = Task.WhenAll(WatchAsync(), WatchAsync());
+
+        await Eventually.TrueAsync(async () =>
+        {
+            clock.Advance(2_000);
+            var claim = (await log.ReadAsync(default))[Name].Claim;
+            return imports > 1 || claim?.TimeMs > FakeClock.StartMs + HandoverLog.ClaimMs * 3 / 2;
+        });
+        finish.SetResult();
+
+        await Eventually.TrueAsync(async () => (await log.ReadAsync(default))[Name].IsDone);
+        Assert.Equal(1, imports);
+        await stop.CancelAsync();
+        await watches;
     }
 
     [Fact]
@@ -165,6 +219,16 @@ public sealed class HandoverTests(CliFolder cli, ClusterPair clusters) : LinkTes
 
     private async Task<LinkStatus> StatusAsync() =>
         (await new LinkAdmin(Target.Admin).ListAsync(default)).Single(link => link.Name == Name);
+
+    private async Task<HandoverLog> HandOverAsync(LinkedService service, HandedCopy copy)
+    {
+        var log = new HandoverLog(Target.Admin);
+        await log.CreateAsync(default);
+        var topics = new Dictionary<string, IdlePeriod?> { [Name] = null, [DeadLetters] = null };
+        var handover = new Handover(Name, Name, service.Name, TimeMs: 0, IsFailover: true, copy, [], topics);
+        await log.AppendAsync(new(Name) { Handover = handover }, default);
+        return log;
+    }
 
     private RunningLink StartQueueLink(int task = 0, params string[] configs) => new(
         Name, Source.Servers, Target.Client, task, [$"topics={Name},{DeadLetters}", "services=queues", .. configs]);

@@ -142,6 +142,51 @@ public sealed class ServiceMoveTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_restore_adds_the_services_of_a_backup_to_those_that_the_cluster_has()
+    {
+        await StartQueueAsync();
+        await StartQueriesAsync();
+        await StartSinkAsync();
+        await _first.ProduceAsync("_dashboard", [Setting.Split('=')[1]], key: Setting.Split('=')[0]);
+        using var folder = new TemporaryDirectory();
+        await _first.RunAsync($"backup create {folder.Path}");
+        await _first.Process.KillAsync();
+        await _second.CreateTopicsAsync("own");
+        await _second.QueueAsync("PUT own", new { topic_name = "own" });
+        await _second.SqlAsync("CREATE STREAM own (n INT) WITH (KAFKA_TOPIC='own', VALUE_FORMAT='JSON');");
+        await _second.ConnectAsync("PUT own/config", SinkOf("own"));
+
+        var output = await _second.RunAsync($"backup restore {folder.Path}");
+
+        Assert.Contains("The queue work continues with 2 unfinished messages.", output);
+        Assert.Contains("Run 'platform connectors resume sink'", output);
+        Assert.Contains(Setting, await _second.ReadAsync("_dashboard"));
+        Assert.Equal([1, 2, 4], (await _second.ReceiveAsync("work", 3)).Select(OffsetOf));
+        await _second.ConnectAsync("PUT sink/resume");
+        await AssertContinuesAsync(_second, clicks: 6, numbers: 3);
+        Assert.Equal("own", $"{(await _second.QueueAsync("GET own"))!["topic_name"]}");
+        Assert.Equal("RUNNING", $"{(await _second.ConnectAsync("GET own/status"))!["connector"]!["state"]}");
+        Assert.Contains("OWN", await _second.SqlAsync("SHOW STREAMS;"));
+        Assert.DoesNotContain(await _second.Admin.ListTopicsAsync(), topic => topic.Name.StartsWith("_standby."));
+    }
+
+    [Fact]
+    public async Task A_sink_whose_topic_was_not_copied_stays_stopped_after_a_failover()
+    {
+        await StartSinkAsync();
+        await _second.CreateTopicsAsync("numbers");
+        await _second.LinkToAsync(_first, "move", "--exclude numbers -s services=connectors");
+        await Eventually.TrueAsync(async () =>
+            (await _second.ReadAsync(ConfigStandby)).Count >= (await _first.ReadAsync("_connect-configs")).Count);
+        await _first.Process.KillAsync();
+
+        var output = await _second.LinksAsync("failover move");
+
+        Assert.Contains("sink is stopped, because it reads topics that were not copied: numbers.", output);
+        Assert.Equal("STOPPED", $"{(await _second.ConnectAsync("GET sink/status"))!["connector"]!["state"]}");
+    }
+
+    [Fact]
     public async Task The_offsets_of_a_source_connector_wait_for_its_records()
     {
         await _first.ConnectAsync("PUT source/config", new Dictionary<string, string>
@@ -235,16 +280,18 @@ public sealed class ServiceMoveTests : IAsyncLifetime
         await AssertResultsAsync(_first, clicks: 5);
     }
 
+    private Dictionary<string, string> SinkOf(string topic) => new()
+    {
+        ["connector.class"] = "io.confluent.connect.http.HttpSinkConnector",
+        ["topics"] = topic,
+        ["http.api.url"] = $"{_endpoint.Url}/sink",
+        ["value.converter"] = "StringConverter",
+    };
+
     private async Task StartSinkAsync()
     {
         await _first.ProduceAsync("numbers", ["1", "2"]);
-        await _first.ConnectAsync("PUT sink/config", new Dictionary<string, string>
-        {
-            ["connector.class"] = "io.confluent.connect.http.HttpSinkConnector",
-            ["topics"] = "numbers",
-            ["http.api.url"] = $"{_endpoint.Url}/sink",
-            ["value.converter"] = "StringConverter",
-        });
+        await _first.ConnectAsync("PUT sink/config", SinkOf("numbers"));
         await Eventually.TrueAsync(() => _endpoint.Accepted.Count == 2);
         // A stop commits the offsets.
         await StopSinkAsync(_first);

@@ -58,6 +58,8 @@ internal static class RestoreCommand
         output.Done($"{(options.IsDryRun ? "would restore" : "restored")} backup {result.Backup}: {Output.Count(result.Topics.Count, "topic")}, "
             + $"{(result.HasSchemas ? "schemas, " : "")}{Output.Count(result.Groups, "group")}, {Output.Count(result.Acls, "ACL")}, "
             + Output.Count(result.Quotas, "quota"), result);
+        foreach (var note in result.Services)
+            Output.Warning(note);
         if (result.UsersWithoutPassword.Count > 0)
             Output.Warning($"a backup contains no passwords. Run 'platform users set NAME' for: {string.Join(", ", result.UsersWithoutPassword)}");
     }

@@ -31,7 +31,7 @@ internal sealed class QueueImport(
         + "wrote them. Create each queue with the offset earliest.";
 
     private const string WaitingWebhook =
-        "The webhook may still run in the link's source. Delete it there, and set it again here.";
+        "The webhook may still run in the other cluster. Delete it there, and set it again here.";
 
     protected override Task ExecuteAsync(CancellationToken stoppingToken) =>
         new HandoverWatch(LinkedService.Queues, options.QueuesTopic, gateway.Admin, logger)
@@ -73,8 +73,10 @@ internal sealed class QueueImport(
     {
         var table = new QueueTable();
         var archived = new Dictionary<(long QueueId, (int, long) Location), ArchivedMessage>();
+        long? firstPassEnd = null;
         await foreach (var record in copy.ReadAsync(gateway.Admin.Cluster.Options, cancellation))
         {
+            firstPassEnd ??= StandbyTopic.PassEndOf(record) ?? 0;
             // Two tasks of a link can copy the same records.
             if (record.Offset < table.NextOffset)
                 continue;
@@ -94,6 +96,9 @@ internal sealed class QueueImport(
                 table.SkipTo(record.Offset + 1);
             }
         }
+        // Before its first pass, an existing link has copied share groups that rely on all records of that pass.
+        if (table.NextOffset < firstPassEnd)
+            table.SkipTo(firstPassEnd.Value);
         return (table, archived.ToLookup(static one => one.Key.QueueId, static one => one.Value));
     }
 
@@ -167,7 +172,7 @@ internal sealed class QueueImport(
 
         var note = $"The queue {queue.Name} continues with {Words.Count(source.Messages.Count, "unfinished message")}.";
         if (!handover.Topics.ContainsKey(queue.DeadLetters.Topic))
-            note += $" The link has not copied {queue.DeadLetters.Topic}. Repeat the queue's PUT to create that topic.";
+            note += $" The topic {queue.DeadLetters.Topic} was not copied. Repeat the queue's PUT to create it.";
         if (queue.Webhook is not null && await SetWebhookAsync(queue, image.Pusher, handover) is { } webhookNote)
             note += $" {webhookNote}";
         return note;
