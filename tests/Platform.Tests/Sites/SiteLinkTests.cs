@@ -5,12 +5,12 @@ using Platform.Serialization.Registry;
 
 namespace Platform.Tests.Sites;
 
-/// <summary>A link reaches the registry of its own site without configs for it.</summary>
+/// <summary>A link reaches the registries of secured sites without configs for them.</summary>
 public sealed class SiteLinkTests
 {
     [Fact]
     [Trait("Suite", "Slow"), Requires(Need.Linux)]
-    public async Task A_link_copies_schemas_into_a_secured_site_with_the_commands_of_the_guide()
+    public async Task A_link_copies_schemas_into_and_out_of_a_secured_site_with_the_commands_of_the_guide()
     {
         await using var site = new TestSite();
         await site.InitAsync(1);
@@ -29,6 +29,17 @@ public sealed class SiteLinkTests
 
         await Eventually.AssertAsync(async () =>
             Assert.Contains("orders-value", await http.GetStringAsync($"https://{site.Host(1)}:8081/subjects")));
+
+        await site.AdminAsync("links delete move");
+        using var added = await http.PostAsJsonAsync(
+            $"https://{site.Host(1)}:8081/subjects/refunds-value/versions", new { schema = "\"long\"" });
+        added.EnsureSuccessStatusCode();
+        var back = await TestSite.RunAsync("links", "create", "back", "--source", $"{site.Host(1)}:9092",
+            "--source-config", site.AdminProperties, "-b", source.BootstrapServers, "--connect", $"{source.Connect}",
+            "--schema-registry", $"{source.Registry}");
+        Assert.True(back.ExitCode == 0, back.Errors);
+        await Eventually.AssertAsync(async () =>
+            Assert.Contains("refunds-value", await anonymous.GetStringAsync(new Uri(source.Registry, "subjects"))));
     }
 
     [Theory]

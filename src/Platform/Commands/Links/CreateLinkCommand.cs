@@ -89,9 +89,11 @@ internal static class CreateLinkCommand
         var properties = parsed.GetValue(SourceConfig) is { } path ? ClientProperties.Load(path) : [];
         // Without providers of its own, the file's variables are those of the workers, which then store no secret.
         var resolved = ConfigProviders.AreDeclaredIn(properties) ? ConfigProviders.Resolve(properties) : properties;
+        var source = resolved.Where(property => !ConfigProviders.Covers(property.Key)).ToDictionary();
+        ShareWithRegistry(source, parsed.GetValue(SourceRegistry));
         var link = new LinkCreation(name, parsed.GetValue(Source)!)
         {
-            SourceProperties = resolved.Where(property => !ConfigProviders.Covers(property.Key)),
+            SourceProperties = source,
             SourceRegistry = parsed.GetValue(SourceRegistry),
             Topics = parsed.GetValue(LinksCommand.Topic) ?? [],
             Excluded = parsed.GetValue(Exclude) ?? [],
@@ -100,6 +102,25 @@ internal static class CreateLinkCommand
         };
         // The operator's own credentials for that registry must not end up in a connector.
         return link.ToConfig(() => string.Join(',', RegistryOf(parsed).Urls.Select(RegistryHttp.WithoutCredentials)));
+    }
+
+    // As in every other command, the registry gets the brokers' CA and password unless it has its own.
+    private static void ShareWithRegistry(Dictionary<string, string> source, string? givenUrl)
+    {
+        const string UrlProperty = ClientProperties.RegistryPrefix + "url";
+        if ((givenUrl ?? source.GetValueOrDefault(UrlProperty)) is not { } url)
+            return;
+        source[UrlProperty] = url;
+        try
+        {
+            var file = new ClientProperties(SourceConfig.Name, source);
+            foreach (var (name, value) in file.ForService(ClientProperties.RegistryPrefix, url))
+                source.TryAdd(name, value);
+        }
+        catch (FormatException)
+        {
+            // Only the workers can resolve these variables, so the registry needs its own configs.
+        }
     }
 
     private static SchemaRegistryOptions RegistryOf(ParseResult parsed)
