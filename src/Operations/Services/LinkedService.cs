@@ -1,7 +1,7 @@
 namespace Platform.Operations.Services;
 
-/// <summary>A service that moves with a cluster link (ADR 48). The link keeps a standby copy of its topics, and the
-/// target's service imports that copy once all mirror topics have stopped.</summary>
+/// <summary>A service that moves with a cluster link or a backup (ADR 48). The link or the restore writes a standby
+/// copy of its topics, and the target's service imports that copy.</summary>
 /// <param name="Name">The value in the link's config <c>services</c>. It is stored.</param>
 /// <param name="Definitions">The topic from which the service imports.</param>
 /// <param name="Content">What moves, for the manual.</param>
@@ -11,7 +11,7 @@ internal sealed record LinkedService(string Name, TopicKind Definitions, string 
         "Queues with their waiting, delayed and in-flight messages, their group configs and their webhooks");
 
     public static readonly LinkedService Queries = new("queries", TopicKinds.SqlCommands,
-        "Streams, tables, types and persistent queries. The internal topics of the queries become mirror topics");
+        "Streams, tables, types and persistent queries with their state");
 
     public static readonly LinkedService Connectors = new("connectors", TopicKinds.ConnectConfigs,
         "Connectors with their source offsets, except cluster links")
