@@ -126,6 +126,9 @@ internal sealed class ClusterSnapshot(AdminClient admin, BackupOptions options, 
         var acls = await ReadPartAsync(ClusterPart.Acls, "acls", async () => await admin.AclsAsync(cancellation) ?? []);
         var quotas = await ReadPartAsync(ClusterPart.Quotas, "quotas", () => admin.DescribeClientQuotasAsync(cancellation: cancellation));
         var users = await ReadPartAsync(ClusterPart.Users, "users", () => admin.DescribeScramUsersAsync(cancellation));
+        var keys = await ReadPartAsync(
+            ClusterPart.Users, "users", () => ApiKeyListing.ReadAsync(admin, owner: null, cancellation));
+        var keyOwners = keys.Select(key => key.Owner).Except(ServiceAccount.All.Select(one => one.User)).ToList();
         var configs = options.Scope.Includes(ClusterPart.ClusterConfigs) && !options.Scope.HasChosenTopics
             ? await new ClusterConfigs(admin, progress).ReadAsync(cancellation)
             : null;
@@ -137,6 +140,7 @@ internal sealed class ClusterSnapshot(AdminClient admin, BackupOptions options, 
         {
             Selection = options.Selection,
             ClusterConfigs = configs,
+            ApiKeyOwners = keyOwners.Count == 0 ? null : keyOwners,
         };
     }
 

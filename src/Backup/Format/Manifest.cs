@@ -25,6 +25,10 @@ internal sealed record Manifest(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public int? LastTruncation { get; init; }
 
+    /// <summary>The users who have an API key, except the services, which create their own.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<string>? ApiKeyOwners { get; init; }
+
     public string DescribeMissing() => $"backup {Number} is incomplete. It can lack {string.Join("; ", Missing ?? [])}";
 
     /// <summary>A reinstalled cluster can have the old cluster id, but it has none of these random ids.</summary>

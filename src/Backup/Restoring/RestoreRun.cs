@@ -32,6 +32,7 @@ internal sealed class RestoreRun(AdminClient admin, IBackupStore store, RestoreO
         var activeGroups = await checks.CheckGroupsAsync(Groups(manifest, plans), plans, cancellation);
         var quotas = await MissingQuotasAsync(manifest, cancellation);
         var users = await MissingUsersAsync(manifest, cancellation);
+        await WarnOfMissingKeysAsync(manifest, cancellation);
 
         var committed = await VerifyAsync(all, cancellation);
         CheckCompaction(manifest, missing);
@@ -41,6 +42,7 @@ internal sealed class RestoreRun(AdminClient admin, IBackupStore store, RestoreO
             await schemas.PrepareAsync(store, committed, cancellation);
         Warn(manifest, missing, retentions);
         WarnOfRepeatedTransactions(groups, plans);
+        WarnOfLinks(plans);
 
         var restored = plans.Select(plan =>
             new RestoredTopic(plan.Name, plan.Source.Name, plan.Scans.Count, plan.ReplicationFactor, plan.Source.Files().Sum(file => file.Bytes)));
@@ -119,6 +121,31 @@ internal sealed class RestoreRun(AdminClient admin, IBackupStore store, RestoreO
         if (_scope.HasChosenTopics || !_scope.Includes(ClusterPart.Users) || manifest.Users.Count == 0)
             return [];
         return [.. manifest.Users.Except((await admin.DescribeScramUsersAsync(cancellation)).Select(user => user.Name))];
+    }
+
+    private async Task WarnOfMissingKeysAsync(Manifest manifest, CancellationToken cancellation)
+    {
+        if (_scope.HasChosenTopics || !_scope.Includes(ClusterPart.Users) || manifest.ApiKeyOwners is null)
+            return;
+        var existing = await ApiKeyListing.ReadAsync(admin, owner: null, cancellation);
+        if (manifest.ApiKeyOwners.Except(existing.Select(key => key.Owner)).ToList() is [_, ..] owners)
+        {
+            progress.Warn("a backup contains no API keys. Run 'platform api-keys create NAME' for: "
+                + string.Join(", ", owners));
+        }
+    }
+
+    // An import leaves links out, but Connect's own topic brings them back.
+    private void WarnOfLinks(List<TopicPlan> plans)
+    {
+        if (!plans.Exists(plan => plan.Kind == TopicKinds.ConnectConfigs))
+            return;
+        var links = plans.Select(plan => plan.Source.Configs.GetValueOrDefault(MirrorTopic.LinkConfig));
+        foreach (var link in links.Where(link => !string.IsNullOrEmpty(link)).Distinct())
+        {
+            progress.Warn($"the cluster link {link} cannot continue, because its mirror topics are restored as "
+                + $"ordinary topics. After the restore, run 'platform links delete {link}'");
+        }
     }
 
     private async Task<CommittedRecords> VerifyAsync(List<TopicPlan> plans, CancellationToken cancellation)

@@ -115,10 +115,11 @@ internal sealed class ConnectorImport(Worker worker)
         var target = ConfigRecords.Target(name, starts ? TargetState.Started : TargetState.Stopped);
         await worker.WriteConfigAsync([target, ConfigRecords.Connector(name, connector.Properties)], cancellation);
 
-        const string Repeats = "It can repeat the records after its last copied offsets.";
+        var repeats = "It can repeat the records after its last copied offsets."
+            + (IsSink(connector) ? "" : " If its source has discarded those, as PostgreSQL does, it fails and says so.");
         var resume = $"Run 'platform connectors resume {name}'";
         if (starts)
-            return $"The connector {name} continues. {Repeats}";
+            return $"The connector {name} continues. {repeats}";
         if (otherTopics.Count > 0)
         {
             return $"The connector {name} is stopped, because it reads topics that were not copied: "
@@ -128,7 +129,7 @@ internal sealed class ConnectorImport(Worker worker)
             return $"The connector {name} is stopped, because the link has no offsets of it. {resume} to start it.";
         return wasRunning
             ? $"The connector {name} is stopped, because it may still run in the source. {resume} once it has "
-                + $"stopped there. {Repeats}"
+                + $"stopped there. {repeats}"
             : $"The connector {name} is stopped. {resume} to continue.";
     }
 }

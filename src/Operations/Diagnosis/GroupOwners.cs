@@ -73,8 +73,9 @@ internal static class GroupOwners
 
     private static Owner? Of(QueryFacts query) => query.State switch
     {
-        QueryFacts.Paused =>
-            new Owner($"SQL query {query.Id} is paused.", "Resume the query.", ClusterPath.SqlQuery(query.Id)),
+        // A failover pauses a query whose results would be wrong.
+        QueryFacts.Paused => new Owner($"SQL query {query.Id} is paused.",
+            "Resume the query, unless its page or EXPLAIN has a warning.", ClusterPath.SqlQuery(query.Id)),
         QueryFacts.Unresponsive => new Owner($"A server of SQL query {query.Id} does not respond.",
             "Check the SQL servers.", ClusterPath.SqlQuery(query.Id)),
         _ => Of(FailedQueryRule.ProblemOf(query)),

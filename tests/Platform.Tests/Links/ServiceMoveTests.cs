@@ -171,6 +171,28 @@ public sealed class ServiceMoveTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_restore_names_the_links_and_the_API_keys_that_cannot_continue()
+    {
+        await _second.LinkToAsync(_first, "move");
+        await _second.UntilLinkAsync("move", link => link.Mirrors.Count == 4);
+        await _second.LinksAsync("failover move");
+        await _second.Admin.CreateApiKeyAsync("shop");
+        using var folder = new TemporaryDirectory();
+        await _second.RunAsync($"backup create {folder.Path}");
+        await using var restored = await DevSite.StartAsync();
+
+        var output = await restored.RunAsync($"backup restore {folder.Path}");
+
+        Assert.Contains("Run 'platform api-keys create NAME' for: shop", output);
+        Assert.Contains("After the restore, run 'platform links delete move'", output);
+        await restored.Process.TerminateAsync();
+        await restored.Process.RestartAsync();
+        await restored.LinksAsync("delete move");
+        Assert.Empty((await restored.ConnectAsync("GET "))!.AsArray());
+        Assert.Contains(await restored.Admin.ListTopicsAsync(), topic => topic.Name == "jobs");
+    }
+
+    [Fact]
     public async Task A_sink_whose_topic_was_not_copied_stays_stopped_after_a_failover()
     {
         await StartSinkAsync();

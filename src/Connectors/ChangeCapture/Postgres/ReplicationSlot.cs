@@ -45,7 +45,7 @@ internal sealed record ReplicationSlot(long Confirmed, bool IsInvalidated, bool 
         { IsInvalidated: true } => "was invalidated by the server (see max_slot_wal_keep_size)",
         _ when slot.Confirmed > offset.Confirmable =>
             $"is already at {Print(slot.Confirmed)}, so it was recreated, another client has read it, "
-            + "or the connector's offsets were restored from a backup",
+            + "or the connector's offsets were restored from a backup or by a failover",
         _ when offset.Reached > serverLsn =>
             $"is on a server whose log ends at {Print(serverLsn)}, so the database was restored or replaced",
         _ => null,

@@ -171,6 +171,9 @@ internal sealed class QueueImport(
         await log.ExecuteAsync(queue, define);
 
         var note = $"The queue {queue.Name} continues with {Words.Count(source.Messages.Count, "unfinished message")}.";
+        // Only a promotion waits until the share group is as current as the copy of the queues.
+        if (handover.Topics[queue.Topic] != IdlePeriod.Always)
+            note += " It delivers the messages after its group's copied offsets again, even finished or delayed ones.";
         if (!handover.Topics.ContainsKey(queue.DeadLetters.Topic))
             note += $" The topic {queue.DeadLetters.Topic} was not copied. Repeat the queue's PUT to create it.";
         if (queue.Webhook is not null && await SetWebhookAsync(queue, image.Pusher, handover) is { } webhookNote)
