@@ -115,8 +115,9 @@ internal sealed class ConnectorImport(Worker worker)
         var target = ConfigRecords.Target(name, starts ? TargetState.Started : TargetState.Stopped);
         await worker.WriteConfigAsync([target, ConfigRecords.Connector(name, connector.Properties)], cancellation);
 
-        var repeats = "It can repeat the records after its last copied offsets."
-            + (IsSink(connector) ? "" : " If its source has discarded those, as PostgreSQL does, it fails and says so.");
+        var repeats = "It can repeat the records after its last copied offsets.";
+        if (!IsSink(connector))
+            repeats += " If its source has discarded those, as PostgreSQL does, it fails and says so.";
         var resume = $"Run 'platform connectors resume {name}'";
         if (starts)
             return $"The connector {name} continues. {repeats}";

@@ -88,7 +88,7 @@ internal sealed record HandoverStatus(Handover Handover)
         if (Problem is not null)
             return $"The import has failed, and is retried: {Problem}";
         if (Claim is not null)
-            return "The import has not finished yet.";
+            return "The import has not finished yet. The server logs each outcome.";
         var copy = Handover.Definitions;
         return $"No server has imported {copy.SourceTopic} yet. Start one, and allow it Read and Write on "
             + $"{TopicKinds.Handovers.DefaultName} and Read on {copy.Topic}.";
