@@ -17,6 +17,9 @@ internal sealed class AccessSync(LinkState state, LinkReporter reporter)
     /// <summary>The time that an opposite link has to remove its copy of an ACL or quota from the source.</summary>
     private const int RevocationMs = 60_000;
 
+    public static readonly Difference NoAuthorizer =
+        new(DifferenceKind.Acl, "The ACLs are not copied, because the target has no authorizer.");
+
     private readonly Dictionary<string, HashSet<string>> _copied = [];
     private readonly SemaphoreSlim _turn = new(1);
 
@@ -36,10 +39,11 @@ internal sealed class AccessSync(LinkState state, LinkReporter reporter)
         await _turn.WaitAsync(cancellation);
         try
         {
-            await SyncAsync("ACLs", "Describe in the source and Alter in the target",
+            await SyncAsync(DifferenceKind.Acl, "ACLs", "Describe in the source and Alter in the target",
                 ClusterLinkConnector.SyncsAcls, SyncAclsAsync);
-            await CheckLoginsAsync(cancellation);
-            await SyncAsync("quotas", "DescribeConfigs in the source and AlterConfigs in the target",
+            state.Problems["logins"] =
+                await LoginCheck.FindMissingAsync(state.Settings, state.Source, state.Target, _wanted, cancellation);
+            await SyncAsync(DifferenceKind.Quota, "quotas", "DescribeConfigs in the source and AlterConfigs in the target",
                 ClusterLinkConnector.SyncsQuotas, SyncQuotasAsync);
         }
         finally
@@ -49,9 +53,10 @@ internal sealed class AccessSync(LinkState state, LinkReporter reporter)
 
         // A cluster may deny one of the two, which must stop neither the other one nor a promotion.
         async Task SyncAsync(
-            string subject, string needs, ConfigKey<bool> isOn, Func<List<string>, CancellationToken, Task> sync)
+            DifferenceKind kind, string subject, string needs, ConfigKey<bool> isOn,
+            Func<List<Difference>, CancellationToken, Task> sync)
         {
-            var problems = new List<string>();
+            var problems = new List<Difference>();
             try
             {
                 if (state.Settings.Config.Get(isOn))
@@ -62,7 +67,7 @@ internal sealed class AccessSync(LinkState state, LinkReporter reporter)
                 var cause = error.Code == ErrorCode.ClusterAuthorizationFailed
                     ? $"Allow {needs} on the cluster resource, or set {isOn.Name}=false."
                     : error.Message;
-                problems.Add($"The {subject} are not copied. {cause}");
+                problems.Add(new(kind, $"The {subject} are not copied. {cause}"));
             }
             state.Problems[subject] = problems;
         }
@@ -72,32 +77,10 @@ internal sealed class AccessSync(LinkState state, LinkReporter reporter)
     {
         var listed = await state.Source.ListTopicsAsync(false, cancellation);
         var catalog = await ServiceCatalog.ReadAsync(state.Source, listed, cancellation);
-        var source = new SourceTopics(state.Settings, listed, catalog);
-        var selected = listed.Select(topic => topic.Name).Where(source.IsSelected);
-        var mirrored = selected.Union(state.Mirrors.Select(topic => topic.Name));
-        var standbys = state.Settings.Services.SelectMany(service => source.StandbysOf(service).Keys);
-        return new(mirrored, state.OtherTopics, state.Settings.SelectsFutureTopic)
-        {
-            Standbys = [.. standbys.Union(state.Standbys)],
-        };
+        return state.ScopeOf(new SourceTopics(state.Settings, listed, catalog));
     }
 
-    private async Task CheckLoginsAsync(CancellationToken cancellation)
-    {
-        if (!state.Settings.Config.Get(ClusterLinkConnector.ChecksLogins))
-            return;
-        try
-        {
-            var problem = await LoginCheck.FindMissingAsync(state, _wanted, cancellation);
-            state.Problems["logins"] = problem is null ? [] : [problem];
-        }
-        catch (KafkaException error) when (!error.IsRetriable)
-        {
-            // Hosted services and older brokers do not list their users. The dry run says so.
-        }
-    }
-
-    private async Task SyncAclsAsync(List<string> problems, CancellationToken cancellation)
+    private async Task SyncAclsAsync(List<Difference> problems, CancellationToken cancellation)
     {
         if (await state.Source.AclsAsync(cancellation) is not { } all || await IsOtherClusterAsync(cancellation))
             return;
@@ -106,7 +89,7 @@ internal sealed class AccessSync(LinkState state, LinkReporter reporter)
         if (await state.Target.AclsAsync(cancellation) is not { } existing)
         {
             if (wanted.Count > 0)
-                problems.Add("The ACLs are not copied, because the target has no authorizer.");
+                problems.Add(NoAuthorizer);
             return;
         }
         _wanted = wanted;
@@ -118,8 +101,11 @@ internal sealed class AccessSync(LinkState state, LinkReporter reporter)
         _ownPrincipals = [.. existing.Except(own).Except(all).Select(acl => acl.Principal)];
         var removed = own.Except(wanted).Except(all.Where(acl => !scope.ReachesOtherTopic(acl))).ToList();
         var used = removed.Count == 0 ? [] : LinkRules.UsedBy(await ReadStoppedTopicsAsync(cancellation), existing);
-        problems.AddRange(removed.Where(used.Contains).Except(all).Select(acl =>
-            $"The ACL {acl} was removed in the source. It stays, because its principal uses a stopped topic."));
+        problems.AddRange(removed.Where(used.Contains).Except(all).Select(acl => new Difference(DifferenceKind.Acl,
+            $"The ACL {acl} was removed in the source. It stays, because its principal uses a stopped topic.")
+        {
+            Resource = acl.ToString(),
+        }));
         await ReplaceAclsAsync(missing, [.. removed.Except(used)], cancellation);
     }
 
@@ -156,7 +142,7 @@ internal sealed class AccessSync(LinkState state, LinkReporter reporter)
             acls.Where(acl => acl.Permission == permission).Chunk(AclsPerRequest);
     }
 
-    private async Task SyncQuotasAsync(List<string> problems, CancellationToken cancellation)
+    private async Task SyncQuotasAsync(List<Difference> problems, CancellationToken cancellation)
     {
         var wanted = Flatten(await state.Source.DescribeClientQuotasAsync(cancellation: cancellation));
         if (await IsOtherClusterAsync(cancellation))
@@ -170,8 +156,8 @@ internal sealed class AccessSync(LinkState state, LinkReporter reporter)
         foreach (var quota in absent.Where(quota => scope!.LimitsOtherClients(quota.Entity, _ownPrincipals)))
         {
             wanted.Remove(quota.Key);
-            problems.Add($"The quota {quota.Key} is not copied, because it would limit the target's own clients. "
-                + $"Set it in the target, or set {ClusterLinkConnector.SyncsQuotas.Name}=false.");
+            problems.Add(quota.NotCopied("it would limit the target's own clients. "
+                + $"Set it in the target, or set {ClusterLinkConnector.SyncsQuotas.Name}=false."));
         }
         var changed = wanted.Where(one => !existing.ContainsKey(one.Key) || own.ContainsKey(one.Key))
             .Where(one => !_foreignSeenMs.ContainsKey(one.Value.Digest))
@@ -188,7 +174,7 @@ internal sealed class AccessSync(LinkState state, LinkReporter reporter)
             }
             catch (KafkaException error) when (!error.IsRetriable)
             {
-                problems.Add($"The quota {quota.Key} is not copied: {error.Message}");
+                problems.Add(quota.NotCopied($"the target rejects it: {error.Message}"));
             }
         }
     }
@@ -225,7 +211,7 @@ internal sealed class AccessSync(LinkState state, LinkReporter reporter)
         var latest = digests.ToHashSet();
         if (latest.SetEquals(CopiedOf(subject)))
             return;
-        await reporter.WriteDigestsAsync(
+        await reporter.KeepAsync(
             subject, new LinkReport(state.Settings.NowMs) { Copied = [.. latest] }, cancellation);
         _copied[subject] = latest;
     }
@@ -249,5 +235,8 @@ internal sealed class AccessSync(LinkState state, LinkReporter reporter)
             .Select(part => part.Value is null ? $"the default {part.Key}" : $"{part.Key} '{part.Value}'"));
 
         public string Digest => LinkRules.DigestOf(FormattableString.Invariant($"{Key}={Value}"));
+
+        public Difference NotCopied(string cause) =>
+            new(DifferenceKind.Quota, $"The quota {Key} is not copied, because {cause}") { Resource = Key };
     }
 }

@@ -155,7 +155,7 @@ public sealed partial class ClusterLinkConnector : SourceConnector
         }
         var names = survey.Topics.Count == 0 ? "" : $": {Operations.Words.Names(survey.Topics)}";
         return ([$"The link would now copy {Operations.Words.Count(survey.Topics.Count, "topic")}{names}."],
-            [.. survey.Omissions.Select(omission => omission.Description)]);
+            [.. Difference.Summarize(survey.Differences)]);
     }
 
     private static async Task<string?> FindProblemAsync(

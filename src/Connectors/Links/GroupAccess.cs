@@ -1,6 +1,7 @@
 using Platform.Client;
 using Platform.Client.Admin;
 using Platform.Client.Network;
+using Platform.Operations.Copying;
 using Platform.Protocol.Messages;
 
 namespace Platform.Connectors.Links;
@@ -12,6 +13,14 @@ internal static class GroupAccess
 
     /// <summary>Only an ACL for all groups covers this name.</summary>
     private const string AnyGroup = "(any group)";
+
+    /// <summary>The difference of a link for which <see cref="HidesGroupsAsync"/> is true.</summary>
+    public static Difference HiddenGroups(int visibleGroups) => new(DifferenceKind.Permission,
+        $"The link may see only {visibleGroups} of the source's groups, and does not copy the offsets of any others. "
+        + $"{Advice}, or set {ClusterLinkConnector.SyncsOffsets.Name}=false.")
+    {
+        Blocks = visibleGroups == 0 ? Blocks.AnyPromotion : Blocks.ExactPromotion,
+    };
 
     /// <summary>Whether brokers leave groups out of their lists, which they do without an error.</summary>
     public static async Task<bool> HidesGroupsAsync(AdminClient source, CancellationToken cancellation)

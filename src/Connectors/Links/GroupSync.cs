@@ -70,13 +70,12 @@ internal sealed class GroupSync(LinkState state, LinkReporter reporter, ServiceS
             return null;
         var hidesGroups = await GroupAccess.HidesGroupsAsync(state.Source, cancellation);
         _nextAccessCheckMs = nowMs + AccessCheckMs;
-        var problem = $"The link may see only {visibleGroups} of the source's groups, and does not copy the offsets of "
-            + $"any others. {GroupAccess.Advice}, or set {ClusterLinkConnector.SyncsOffsets.Name}=false.";
+        var problem = GroupAccess.HiddenGroups(visibleGroups);
         state.Problems["hidden groups"] = hidesGroups ? [problem] : [];
         if (!hidesGroups || !isFinal)
             return null;
         if (visibleGroups == 0)
-            throw new KafkaException(ErrorCode.GroupAuthorizationFailed, problem);
+            throw new KafkaException(ErrorCode.GroupAuthorizationFailed, problem.Description);
         return GroupFinding.HiddenGroups(visibleGroups);
     }
 

@@ -2,6 +2,7 @@ using System.Text.Json.Nodes;
 using Platform.Client;
 using Platform.Client.Admin;
 using Platform.Operations;
+using Platform.Operations.Copying;
 using Platform.Serialization.Registry;
 
 namespace Platform.Connectors.Links;
@@ -14,6 +15,8 @@ namespace Platform.Connectors.Links;
 /// <param name="cluster">The source cluster.</param>
 internal sealed class KeySync(Config config, AdminClient cluster)
 {
+    private const DifferenceKind Kind = DifferenceKind.EncryptionKey;
+
     private static readonly string Switch = ClusterLinkConnector.SyncsKeys.Name;
     private static readonly string Alternative = $"To continue without the keys, set {Switch}=false.";
 
@@ -36,15 +39,15 @@ internal sealed class KeySync(Config config, AdminClient cluster)
             if (names.Count == 0)
                 return;
             if (isEnabled)
-                await CopyAsync(names, target, result.Conflicts, isDryRun, cancellation);
+                await CopyAsync(names, target, result, isDryRun, cancellation);
             else
-                result.Divergences.Add($"The encryption keys are not copied. Set {Switch} to true or false.");
+                result.AddDivergence(Kind, null, $"The encryption keys are not copied. Set {Switch} to true or false.");
         }
         catch (Exception error) when (error is KafkaException or RegistryException { InnerException: null })
         {
             var cause = error.Message.TrimEnd('.');
             if (isEnabled)
-                result.Conflicts.Add($"The encryption keys are not copied: {cause}. {Alternative}");
+                result.AddConflict(Kind, null, $"The encryption keys are not copied: {cause}. {Alternative}");
         }
     }
 
@@ -58,14 +61,15 @@ internal sealed class KeySync(Config config, AdminClient cluster)
             : [];
 
     private async Task CopyAsync(
-        HashSet<string> names, LinkedRegistry target, List<string> conflicts, bool isDryRun,
+        HashSet<string> names, LinkedRegistry target, SchemaComparison result, bool isDryRun,
         CancellationToken cancellation)
     {
         var keys = (await _keys.ReadAsync(cancellation)).FindAll(key => names.Contains(key.KekName));
         var absent = names.Except(keys.Where(key => key.IsKek).Select(key => key.KekName)).ToHashSet();
         if (absent.Count > 0)
         {
-            conflicts.Add($"The encryption keys under {Words.Names(absent.Order(StringComparer.Ordinal))} are not "
+            result.AddConflict(Kind, null,
+                $"The encryption keys under {Words.Names(absent.Order(StringComparer.Ordinal))} are not "
                 + $"copied, because the source's topic {_keys.Topic} does not have them. {Alternative}");
         }
         foreach (var key in keys)
@@ -78,7 +82,7 @@ internal sealed class KeySync(Config config, AdminClient cluster)
                 _copied.Add(key.Json.ToJsonString());
                 continue;
             }
-            conflicts.Add($"The target cannot use the {key.Description}: {cause} {Alternative}");
+            result.AddConflict(Kind, key.KekName, $"The target cannot use the {key.Description}: {cause} {Alternative}");
             if (key.IsKek)
                 absent.Add(key.KekName);
         }

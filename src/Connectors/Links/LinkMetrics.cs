@@ -19,28 +19,45 @@ internal sealed class LinkMetrics : IDisposable
         _link = link;
         _task = task;
         _time = time;
+        Status = new(link, [], []);
         AddPerTopic("mirror_lag", "Offsets of the source that a mirror topic lacks.", mirror => mirror.Lag);
         AddPerTopic("mirror_lag_seconds", "Age of the oldest record that a failover could lose.",
             mirror => mirror.LagMs / 1000);
         _meter.CreateObservableGauge(Prefix + "mirror_state", () => Current.Select(StateOf), unit: null,
             "1 for the current state of each mirror topic.", PrometheusExporter.Labels("link", "state", "topic"));
-        _meter.CreateObservableGauge(Prefix + "problems", () => OfTask(Problems), unit: null,
-            "Problems that have lasted for 30 seconds, such as schemas or queues that a failover would lack.",
+        _meter.CreateObservableGauge(Prefix + "problems", () => OfTask(Status.Differences.Count(one => one.IsLasting)),
+            unit: null, "Problems that have lasted for 30 seconds, such as schemas or queues that a failover would lack.",
             PrometheusExporter.Labels("link", "task"));
+        _meter.CreateObservableGauge(Prefix + "differences", CountDifferences, unit: null,
+            "Differences between the source and the target, by kind. A healthy link has only expected ones.",
+            PrometheusExporter.Labels("expected", "kind", "link", "task"));
     }
 
-    /// <summary>The mirror topics of the task at its last report.</summary>
-    public IReadOnlyList<MirrorStatus> Mirrors { get; set; } = [];
-
-    public int Problems { get; set; }
+    /// <summary>The task's part of the link at its last report.</summary>
+    public LinkStatus Status { get; set; }
 
     // The lag in seconds must keep growing if the task can no longer report.
     private IEnumerable<MirrorStatus> Current =>
-        Mirrors.Select(mirror => mirror with { NowMs = _time.GetUtcNow().ToUnixTimeMilliseconds() });
+        Status.Mirrors.Select(mirror => mirror with { NowMs = _time.GetUtcNow().ToUnixTimeMilliseconds() });
 
     public void Dispose() => _meter.Dispose();
 
     private Measurement<long> OfTask(long value) => new(value, new("link", _link), new("task", $"{_task}"));
+
+    // Each series exists from the start, so that an alert on it resolves.
+    private IEnumerable<Measurement<long>> CountDifferences()
+    {
+        var counts = Status.Differences.CountBy(one => (one.Kind, one.IsExpected)).ToDictionary();
+        foreach (var kind in Enum.GetValues<DifferenceKind>())
+        {
+            foreach (var isExpected in (bool[])[false, true])
+            {
+                yield return new(counts.GetValueOrDefault((kind, isExpected)),
+                    new("expected", isExpected ? "true" : "false"), new("kind", StoredNames<DifferenceKind>.Of(kind)),
+                    new("link", _link), new("task", $"{_task}"));
+            }
+        }
+    }
 
     private Measurement<long> StateOf(MirrorStatus mirror) =>
         new(1, new("link", _link), new("state", MirrorStatus.NameOf(mirror.State)), new("topic", mirror.Topic.Name));

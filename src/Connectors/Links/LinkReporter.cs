@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using Platform.Client;
 using Platform.Client.Producing;
 using Platform.Operations.Copying;
@@ -7,27 +8,24 @@ namespace Platform.Connectors.Links;
 /// <summary>
 /// Writes the state of a task to the topic of <see cref="LinkReports"/> and to its status in Connect.
 /// </summary>
-internal sealed class LinkReporter(LinkState state) : IAsyncDisposable
+internal sealed class LinkReporter(LinkState state, int lastingMs) : IAsyncDisposable
 {
     /// <summary>How often a topic is reported if nothing but the time has changed.</summary>
     private const int IdleIntervalMs = 60_000;
 
-    /// <summary>A shorter problem can be the restart of a broker or a registry.</summary>
-    private const int LastingMs = 30_000;
-
     private readonly KafkaProducer _producer = LinkReports.CreateProducer(state.Settings.Target);
 
-    /// <summary>The digests of the copied ACLs and quotas, which are otherwise written only when they change.</summary>
-    private readonly Dictionary<string, LinkReport> _digests = new(
+    /// <summary>The digests of the ACLs and quotas, and the exclusions. They are written only when they change.</summary>
+    private readonly ConcurrentDictionary<string, LinkReport> _kept = new(
         state.EarlierReports.Where(one => one.Value.Copied is not null && state.Settings.Context.TaskId == 0));
 
     private readonly LinkMetrics _metrics =
         new(state.Settings.Link, state.Settings.Context.TaskId, state.Settings.Context.Time);
 
+    private readonly DifferenceAges _ages = new(lastingMs);
     private readonly SemaphoreSlim _reporting = new(1);
-    private readonly SemaphoreSlim _writingDigests = new(1);
+    private readonly SemaphoreSlim _keeping = new(1);
     private Dictionary<string, LinkReport> _written = new(state.EarlierReports);
-    private Dictionary<string, long> _problemSinceMs = [];
     private Uuid? _topicId;
 
     /// <summary>Returns once the topic has the state that the task had at the call.</summary>
@@ -44,17 +42,18 @@ internal sealed class LinkReporter(LinkState state) : IAsyncDisposable
         }
     }
 
-    public async Task WriteDigestsAsync(string subject, LinkReport report, CancellationToken cancellation)
+    /// <summary>Writes a report now, and again if the topic is created again.</summary>
+    public async Task KeepAsync(string subject, LinkReport report, CancellationToken cancellation)
     {
-        await _writingDigests.WaitAsync(cancellation);
+        await _keeping.WaitAsync(cancellation);
         try
         {
             await WriteAsync(subject, report, cancellation);
-            _digests[subject] = report;
+            _kept[subject] = report;
         }
         finally
         {
-            _writingDigests.Release();
+            _keeping.Release();
         }
     }
 
@@ -62,7 +61,7 @@ internal sealed class LinkReporter(LinkState state) : IAsyncDisposable
     {
         _metrics.Dispose();
         _reporting.Dispose();
-        _writingDigests.Dispose();
+        _keeping.Dispose();
         return _producer.DisposeAsync();
     }
 
@@ -70,26 +69,27 @@ internal sealed class LinkReporter(LinkState state) : IAsyncDisposable
     {
         var settings = state.Settings;
         var nowMs = settings.NowMs;
-        var problems = state.Problems.Values.SelectMany(list => list).Order(StringComparer.Ordinal).ToList();
-        var failures = state.Topics.Values.Where(topic => topic.Target is { Error.Length: > 0, IsStopped: false })
-            .Select(topic => $"The mirror topic {topic.Name} has failed: {topic.Target.Error}");
-        var warning = string.Join('\n', failures.Order(StringComparer.Ordinal).Concat(problems));
-        settings.Context.SetWarning("link", warning.Length == 0 ? null : warning);
+        _ages.StartRound(settings.Context.Time.SteadyMs());
+        var problems = state.Problems.SelectMany(one => _ages.Mark(LinkReports.Special + one.Key, one.Value))
+            .OrderBy(problem => problem.Description, StringComparer.Ordinal).ToList();
+        var topics = state.Topics.Values.Where(topic => topic.Partitions.Count > 0)
+            .ToDictionary(topic => topic, topic => _ages.Mark(topic.Name, topic.Differences));
+        WarnInConnect(problems);
 
         var topicId = await LinkReports.EnsureTopicAsync(state.Target, cancellation);
         // A topic that was deleted and created again has lost the earlier reports.
         var isNewTopic = topicId is null || topicId != _topicId;
         if (isNewTopic)
-            await RestoreDigestsAsync(cancellation);
+            await RestoreKeptAsync(cancellation);
         var due = new Dictionary<string, LinkReport?>();
         // Readers count the reports of the tasks, so a lower tasks.max must remove the others.
         if (_written.ContainsKey(LinkReports.TaskPrefix + state.Tasks))
             due[LinkReports.TaskPrefix + state.Tasks] = null;
         var latest = new Dictionary<string, LinkReport>();
         var statuses = new List<MirrorStatus>();
-        foreach (var topic in state.Topics.Values.Where(topic => topic.Partitions.Count > 0))
+        foreach (var (topic, differences) in topics)
         {
-            var report = topic.ToReport(nowMs);
+            var report = topic.ToReport(nowMs).With(Limit(differences));
             long[] ends = [.. topic.Partitions.Select(partition => partition.TargetEnd)];
             statuses.Add(new(topic.Target, ends, report, nowMs) { TaskSeenMs = nowMs });
             if (!isNewTopic && _written.TryGetValue(topic.Name, out var written) && !IsNews(report, written))
@@ -98,9 +98,9 @@ internal sealed class LinkReporter(LinkState state) : IAsyncDisposable
                 due[topic.Name] = report;
             latest[topic.Name] = report;
         }
-        var taskReport = TaskReport(nowMs, problems);
-        _metrics.Mirrors = statuses;
-        _metrics.Problems = taskReport.LastingWarnings!.Count;
+        var taskReport = TaskReport(nowMs).With(Limit(problems));
+        var exclusions = _kept.GetValueOrDefault(LinkReports.Exclusions)?.Differences ?? [];
+        _metrics.Status = new(settings.Link, statuses, [.. problems, .. exclusions]);
         await Task.WhenAll(due.Select(one => WriteAsync(one.Key, one.Value, cancellation)));
         // The task's report comes last, so its time also holds for the reports of its topics.
         await WriteAsync(LinkReports.TaskPrefix + settings.Context.TaskId, taskReport, cancellation);
@@ -108,36 +108,40 @@ internal sealed class LinkReporter(LinkState state) : IAsyncDisposable
         _topicId = topicId;
     }
 
-    private LinkReport TaskReport(long nowMs, List<string> problems) => new(nowMs)
+    private LinkReport TaskReport(long nowMs) => new(nowMs)
     {
         SourceClusterId = state.Source.Cluster.Metadata.ClusterId,
         UncopiedTopics = state.UncopiedTopics,
         SchemasCopiedMs = state.SchemasCopiedMs,
         SeparateRegistries = state.SeparateRegistries,
-        Warnings = [.. problems.Take(LinkState.MaxWarnings)],
-        LastingWarnings = [.. LastingProblems().Take(LinkState.MaxWarnings)],
     };
 
-    private IEnumerable<string> LastingProblems()
+    private void WarnInConnect(List<Difference> problems)
     {
-        var nowMs = state.Settings.Context.Time.SteadyMs();
-        var current = state.Problems.Where(subject => subject.Value.Count > 0).ToList();
-        _problemSinceMs = current.ToDictionary(
-            subject => subject.Key, subject => _problemSinceMs.GetValueOrDefault(subject.Key, nowMs));
-        return current.Where(subject => nowMs - _problemSinceMs[subject.Key] >= LastingMs)
-            .SelectMany(subject => subject.Value).Order(StringComparer.Ordinal);
+        var failures = state.Topics.Values.Where(topic => topic.Target is { Error.Length: > 0, IsStopped: false })
+            .Select(topic => $"The mirror topic {topic.Name} has failed: {topic.Target.Error}");
+        var lines = failures.Order(StringComparer.Ordinal).Concat(problems.Select(problem => problem.Description));
+        var warning = string.Join('\n', lines);
+        state.Settings.Context.SetWarning("link", warning.Length == 0 ? null : warning);
     }
 
-    private async Task RestoreDigestsAsync(CancellationToken cancellation)
+    // The limit must not hide the reason for which a promotion waits, or an alert is due.
+    private static List<Difference> Limit(IEnumerable<Difference> differences) =>
+    [
+        .. differences.OrderBy(one => one.IsExpected).ThenBy(one => one.Blocks == Blocks.Nothing)
+            .Take(LinkState.MaxWarnings),
+    ];
+
+    private async Task RestoreKeptAsync(CancellationToken cancellation)
     {
-        await _writingDigests.WaitAsync(cancellation);
+        await _keeping.WaitAsync(cancellation);
         try
         {
-            await Task.WhenAll(_digests.Select(one => WriteAsync(one.Key, one.Value, cancellation)));
+            await Task.WhenAll(_kept.Select(one => WriteAsync(one.Key, one.Value, cancellation)));
         }
         finally
         {
-            _writingDigests.Release();
+            _keeping.Release();
         }
     }
 
@@ -151,7 +155,7 @@ internal sealed class LinkReporter(LinkState state) : IAsyncDisposable
             return true;
         if (report.Promotion?.SyncedMs != written.Promotion?.SyncedMs)
             return true;
-        if (report.TopicId != written.TopicId || !(report.Warnings ?? []).SequenceEqual(written.Warnings ?? []))
+        if (report.TopicId != written.TopicId || !report.ReadDifferences().SequenceEqual(written.ReadDifferences()))
             return true;
         if (!(report.Groups?.Values ?? []).SequenceEqual(written.Groups?.Values ?? []))
             return true;

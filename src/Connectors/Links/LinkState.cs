@@ -26,8 +26,8 @@ internal sealed class LinkState(LinkSettings settings) : IAsyncDisposable
     /// <summary>The mirror topics of this task, by name.</summary>
     public ConcurrentDictionary<string, LinkedTopic> Topics { get; } = new();
 
-    /// <summary>The problems that belong to no mirror topic, by what they are about.</summary>
-    public ConcurrentDictionary<string, IReadOnlyList<string>> Problems { get; } = new();
+    /// <summary>The unexpected differences that belong to no mirror topic, by the check that finds them.</summary>
+    public ConcurrentDictionary<string, IReadOnlyList<Difference>> Problems { get; } = new();
 
     /// <summary>
     /// False until the first refresh, and once all mirror topics of the link have stopped. The target is then on its
@@ -62,6 +62,10 @@ internal sealed class LinkState(LinkSettings settings) : IAsyncDisposable
     public int Tasks => _tasks;
 
     public bool Owns(string topic) => LinkAdmin.TaskOf(topic, _tasks) == settings.Context.TaskId;
+
+    /// <summary>The ACLs and quotas that the link may change, given a listing of the source's topics.</summary>
+    public AccessScope ScopeOf(SourceTopics source) => source.ScopeFor(
+        source.Selected.Union(Mirrors.Select(topic => topic.Name)), OtherTopics, Standbys);
 
     public async ValueTask DisposeAsync()
     {

@@ -38,6 +38,9 @@ internal sealed class LinkTask(PluginContext context) : SourceTask
     /// <summary>The wait between two reports. Tests shorten it.</summary>
     public int ReportIntervalMs { get; init; } = LinkReports.IntervalMs;
 
+    /// <summary>A shorter problem can be the restart of a broker or a registry. Tests shorten it.</summary>
+    public int LastingMs { get; init; } = 30_000;
+
     public override async ValueTask StartAsync(CancellationToken cancellation)
     {
         _state.EarlierReports = await MirrorClusters.RetryOutageAsync(async () =>
@@ -47,7 +50,7 @@ internal sealed class LinkTask(PluginContext context) : SourceTask
             return reports.Where(one => one.Key.Link == context.ConnectorName)
                 .ToDictionary(one => one.Key.Subject, one => one.Value);
         });
-        _reporter = new LinkReporter(_state);
+        _reporter = new LinkReporter(_state, LastingMs);
         var settings = _state.Settings;
         if (settings.Registries is var (source, target))
         {
@@ -62,15 +65,15 @@ internal sealed class LinkTask(PluginContext context) : SourceTask
         var groups = new GroupSync(_state, _reporter, services);
         var access = context.TaskId == 0 ? new AccessSync(_state, _reporter) : null;
         var refresh = new TopicRefresh(_state, new Promotion(_state, groups, _schemas, access, services));
-        Start("topics", RefreshIntervalMs, async token =>
+        Start("topics", DifferenceKind.Topic, RefreshIntervalMs, async token =>
         {
             await refresh.RunAsync(token);
             StartCopiers();
             StartSyncs(groups, access, schemaLoop, services);
         });
         if (context.TaskId == 0)
-            Start("handovers", RefreshIntervalMs, services.HandOverAsync);
-        Start("reports", ReportIntervalMs, _reporter.ReportAsync);
+            Start("handovers", DifferenceKind.Service, RefreshIntervalMs, services.HandOverAsync);
+        Start("reports", DifferenceKind.Other, ReportIntervalMs, _reporter.ReportAsync);
     }
 
     public override async ValueTask<IReadOnlyList<SourceRecord>> PollAsync(CancellationToken cancellation)
@@ -103,28 +106,48 @@ internal sealed class LinkTask(PluginContext context) : SourceTask
         if (_hasSyncs)
             return;
         _hasSyncs = true;
-        Start("group offsets", context.Config.Get(ClusterLinkConnector.OffsetSyncMs), groups.SyncAllAsync);
+        var offsetIntervalMs = context.Config.Get(ClusterLinkConnector.OffsetSyncMs);
+        Start("group offsets", DifferenceKind.Group, offsetIntervalMs, groups.SyncAllAsync);
         var intervalMs = context.Config.Get(ClusterLinkConnector.MetadataSyncMs);
         var aclIntervalMs = (int?)context.Config.Get(ClusterLinkConnector.AclSyncMs) ?? intervalMs;
         if (access is not null)
-            Start("ACLs and quotas", aclIntervalMs, access.RunAsync);
+            Start("ACLs and quotas", DifferenceKind.Acl, aclIntervalMs, access.RunAsync);
         if (schemas is not null)
-            Start("schemas", intervalMs, schemas.RunAsync);
-        if (context.TaskId == 0)
-            Start("services", intervalMs, services.RunAsync);
+            Start("schemas", DifferenceKind.Schema, intervalMs, schemas.RunAsync);
+        if (context.TaskId != 0)
+            return;
+        Start("services", DifferenceKind.Service, intervalMs, services.RunAsync);
+        var exclusionIntervalMs = int.CreateSaturating((long)intervalMs * ExclusionLoop.IntervalFactor);
+        Start("exclusions", DifferenceKind.Other, exclusionIntervalMs, new ExclusionLoop(_state, _reporter!).RunAsync);
     }
 
     private void StartCopiers()
     {
         foreach (var broker in _state.Source.Cluster.Metadata.Brokers.Keys.Where(_copiedBrokers.Add))
-            Start($"records of broker {broker}", intervalMs: 0, new BrokerCopier(_state, broker).CopyOnceAsync);
+        {
+            var copier = new BrokerCopier(_state, broker);
+            Start($"records of broker {broker}", DifferenceKind.Records, intervalMs: 0, copier.CopyOnceAsync);
+        }
     }
 
-    private void Start(string subject, int intervalMs, Func<CancellationToken, Task> step) =>
-        _loops.Add(Background.Run(context.Time, () => RepeatAsync(subject, intervalMs, step, _stopping.Token)));
+    private void Start(string subject, DifferenceKind kind, int intervalMs, Func<CancellationToken, Task> step) =>
+        _loops.Add(Background.Run(context.Time, () => RepeatAsync(subject, kind, intervalMs, step, _stopping.Token)));
+
+    // A promotion repeats the steps that copy something, and waits while one of them fails.
+    private static Difference FailureOf(string subject, DifferenceKind kind, Exception error) =>
+        new(kind, $"The link cannot update its {subject}: {error.Message}")
+        {
+            Blocks = kind switch
+            {
+                DifferenceKind.Other => Blocks.Nothing,
+                DifferenceKind.Service => Blocks.FullPromotion,
+                _ => Blocks.AnyPromotion,
+            },
+        };
 
     private async Task RepeatAsync(
-        string subject, int intervalMs, Func<CancellationToken, Task> step, CancellationToken stopping)
+        string subject, DifferenceKind kind, int intervalMs, Func<CancellationToken, Task> step,
+        CancellationToken stopping)
     {
         while (!stopping.IsCancellationRequested)
         {
@@ -144,7 +167,7 @@ internal sealed class LinkTask(PluginContext context) : SourceTask
             }
             catch (Exception error) when (error is KafkaException or RegistryException)
             {
-                _state.Problems[subject] = [$"The link cannot update its {subject}: {error.Message}"];
+                _state.Problems[subject] = [FailureOf(subject, kind, error)];
             }
             await Task.Delay(TimeSpan.FromMilliseconds(waitMs), context.Time, stopping);
         }

@@ -47,10 +47,14 @@ internal sealed class LinkedTopic(MirrorTopic target, LinkReport? earlier)
     public PromotionVote? Vote { get; set; }
 
     /// <summary>By what they are about.</summary>
-    public ConcurrentDictionary<string, string> Warnings { get; } = new();
+    public ConcurrentDictionary<string, Difference> Warnings { get; } = new();
 
     /// <summary>The result of the last sync of the groups. The list is replaced as a whole.</summary>
     public IReadOnlyList<GroupFinding> GroupFindings { get; set; } = [];
+
+    /// <summary>The differences that do not stop the copy.</summary>
+    public IEnumerable<Difference> Differences => Warnings.Values.OrderBy(one => one.Description, StringComparer.Ordinal)
+        .Concat(GroupFindings.Select(finding => finding.ToDifference()));
 
     /// <summary>Stops the topic, because its source no longer continues it. The first cause stays.</summary>
     public void Fail(string cause) => Interlocked.CompareExchange(
@@ -91,13 +95,5 @@ internal sealed class LinkedTopic(MirrorTopic target, LinkReport? earlier)
             : Problem ?? Partitions.Select(partition => partition.Problem).FirstOrDefault(one => one is not null),
         IsSourceMissing = IsSourceMissing ? true : null,
         Promotion = Vote,
-        Warnings = ReportedWarnings(),
     };
-
-    private List<string>? ReportedWarnings()
-    {
-        var all = Warnings.Values.Order(StringComparer.Ordinal)
-            .Concat(GroupFindings.Select(finding => finding.Description)).Take(LinkState.MaxWarnings).ToList();
-        return all.Count == 0 ? null : all;
-    }
 }

@@ -12,13 +12,24 @@ internal sealed class MirrorSetup(LinkState state)
 
     private LinkSettings Settings => state.Settings;
 
-    public static string ConflictOf(MirrorTopic target) => target is { Link.Length: > 0, IsStopped: false }
-        ? $"The topic {target.Name} is not copied, because it is a mirror topic of the link {target.Link}."
-        : $"The topic {target.Name} is not copied, because the target has an ordinary topic of that name. "
-            + "Exclude it from the link, or delete the target's topic if nothing uses it.";
+    public static Difference ConflictOf(MirrorTopic target)
+    {
+        var cause = target is { Link.Length: > 0, IsStopped: false }
+            ? $"it is a mirror topic of the link {target.Link}."
+            : "the target has an ordinary topic of that name. "
+                + "Exclude it from the link, or delete the target's topic if nothing uses it.";
+        return About(target.Name, $"The topic {target.Name} is not copied, because {cause}");
+    }
+
+    public static Difference Undescribed(string topic) =>
+        new(DifferenceKind.Permission, $"The topic {topic} is not copied. Allow DescribeConfigs on it in the source.")
+        {
+            Resource = topic,
+            Blocks = Blocks.FullPromotion,
+        };
 
     /// <summary>Returns null if the former source still ends where its mirror has stopped.</summary>
-    public static async Task<string?> ProblemOfReversalAsync(
+    public static async Task<Difference?> ProblemOfReversalAsync(
         AdminClient admin, MirrorTopic source, MirrorTopic target, CancellationToken cancellation)
     {
         var partitions = target.Partitions();
@@ -28,15 +39,16 @@ internal sealed class MirrorSetup(LinkState state)
         if (partitions.Select(partition => ends[partition]).SequenceEqual(source.SwitchOffsets)
             && partitions.TrueForAll(partition => stable[partition].Offset == ends[partition]))
             return null;
-        return $"The topic {target.Name} is not reversed, because it has records that its mirror never received. "
-            + "Save those that you need, and delete the topic. The link then copies it from the start.";
+        return About(target.Name,
+            $"The topic {target.Name} is not reversed, because it has records that its mirror never received. "
+            + "Save those that you need, and delete the topic. The link then copies it from the start.");
     }
 
     /// <summary>Creates the missing mirror topics, which the next refresh finds. Returns the problems.</summary>
-    public async Task<List<string>> AddMirrorsAsync(
+    public async Task<List<Difference>> AddMirrorsAsync(
         IEnumerable<MirrorTopic> sources, Dictionary<string, MirrorTopic> targets, CancellationToken cancellation)
     {
-        var problems = new List<string>();
+        var problems = new List<Difference>();
         var missing = new List<MirrorTopic>();
         var isReversed = Settings.Config.Get(ClusterLinkConnector.IsReversed);
         foreach (var source in sources)
@@ -50,8 +62,8 @@ internal sealed class MirrorSetup(LinkState state)
         }
         if (!state.IsFollowing)
         {
-            return [.. problems, .. missing.Select(source => $"The topic {source.Name} is not copied, because all "
-                + "topics of the link have stopped. Create another link for it.")];
+            return [.. problems, .. missing.Select(source => About(source.Name, $"The topic {source.Name} is not "
+                + "copied, because all topics of the link have stopped. Create another link for it."))];
         }
         foreach (var chunk in missing.Chunk(ClusterQueries.TopicsPerRequest))
             problems.AddRange(await CreateAsync(chunk, cancellation));
@@ -68,13 +80,13 @@ internal sealed class MirrorSetup(LinkState state)
         foreach (var topic in topics)
         {
             var sourcePartitions = topic.Source!.Metadata.Partitions.Count;
-            Warn(topic, "extra partitions",
+            WarnOfPartitions(topic, "extra partitions",
                 sourcePartitions < topic.Partitions.Count ? LinkRules.ExtraPartitions : null);
             if (sourcePartitions > topic.Partitions.Count)
             {
                 NewPartitions[] growth = [new(topic.Name, sourcePartitions)];
                 var result = (await state.Target.CreatePartitionsAsync(growth, cancellation: cancellation))[0];
-                Warn(topic, "partitions", result.Exception is { } error
+                WarnOfPartitions(topic, "partitions", result.Exception is { } error
                     ? $"Partitions cannot be added: {error.Message}"
                     : null);
             }
@@ -102,7 +114,16 @@ internal sealed class MirrorSetup(LinkState state)
     private static bool IsLogOfServer(string topic) =>
         ServiceCatalog.Defaults.KindOf(topic) is { Role: TopicRole.Transient };
 
-    private static void Warn(LinkedTopic topic, string subject, string? warning)
+    private static Difference About(string topic, string description, Blocks blocks = Blocks.Nothing) =>
+        new(DifferenceKind.Topic, description) { Resource = topic, Blocks = blocks };
+
+    private static Difference RejectedConfig(string name, string? value, string error) =>
+        new(DifferenceKind.Config, $"The config {name}={value} is not copied: {error}") { Resource = name };
+
+    private static void WarnOfPartitions(LinkedTopic topic, string subject, string? problem) =>
+        Warn(topic, subject, problem is null ? null : About(topic.Name, problem, Blocks.AnyPromotion));
+
+    private static void Warn(LinkedTopic topic, string subject, Difference? warning)
     {
         if (warning is null)
             topic.Warnings.TryRemove(subject, out _);
@@ -126,11 +147,11 @@ internal sealed class MirrorSetup(LinkState state)
         foreach (var change in changes)
         {
             var error = await AlterAsync(topic.Name, [change], cancellation);
-            var problem = error is null ? null : $"The config {change.Name}={change.Value} is not copied: {error}";
+            var problem = error is null ? null : RejectedConfig(change.Name, change.Value, error);
             if (problem is not null && InheritedConfigs.Names.Contains(change.Name))
             {
-                topic.Problem =
-                    $"{problem} Add it to {ClusterLinkConnector.ExcludedConfigs.Name} to continue without it.";
+                topic.Problem = $"{problem.Description} Add it to {ClusterLinkConnector.ExcludedConfigs.Name} to "
+                    + "continue without it.";
                 return false;
             }
             Warn(topic, change.Name, problem);
@@ -140,7 +161,7 @@ internal sealed class MirrorSetup(LinkState state)
         return true;
     }
 
-    private async Task<IEnumerable<string>> CreateAsync(MirrorTopic[] sources, CancellationToken cancellation)
+    private async Task<IEnumerable<Difference>> CreateAsync(MirrorTopic[] sources, CancellationToken cancellation)
     {
         // A topic with an offline partition waits, because its initial offsets are unknown.
         var online = sources.Where(source => source.Metadata.Partitions.All(partition => partition.LeaderId >= 0))
@@ -160,14 +181,15 @@ internal sealed class MirrorSetup(LinkState state)
             return new NewTopic(source.Name, source.Metadata.Partitions.Count, (short)factor) { Configs = configs };
         });
         var results = topics.Count == 0 ? [] : await state.Target.CreateTopicsAsync(topics, cancellation: cancellation);
-        return results.Where(result => result.Error != ErrorCode.None)
-            .Select(result => $"The mirror topic {result.Item} cannot be created: {result.Exception!.Message}")
-            .Concat(
-                sources.Except(online).Select(source => $"The source topic {source.Name} has an offline partition."));
+        var rejected = results.Where(result => result.Error != ErrorCode.None).Select(result => About(result.Item,
+            $"The mirror topic {result.Item} cannot be created: {result.Exception!.Message}", Blocks.FullPromotion));
+        return rejected.Concat(sources.Except(online).Select(source =>
+            About(source.Name, $"The source topic {source.Name} has an offline partition.", Blocks.FullPromotion)));
     }
 
     /// <summary>Turns the former source into a mirror topic, if its mirror has all of its records.</summary>
-    private async Task<string[]> ReverseAsync(MirrorTopic source, MirrorTopic target, CancellationToken cancellation)
+    private async Task<Difference[]> ReverseAsync(
+        MirrorTopic source, MirrorTopic target, CancellationToken cancellation)
     {
         if (await ProblemOfReversalAsync(state.Target, source, target, cancellation) is { } problem)
             return [problem];
@@ -183,7 +205,7 @@ internal sealed class MirrorSetup(LinkState state)
             AlterConfig.Delete(MirrorTopic.ErrorConfig),
         ];
         var error = await AlterAsync(target.Name, changes, cancellation);
-        return error is null ? [] : [$"The topic {target.Name} cannot be reversed: {error}"];
+        return error is null ? [] : [About(target.Name, $"The topic {target.Name} cannot be reversed: {error}")];
     }
 
     private Dictionary<string, string?> MirrorConfigsOf(MirrorTopic source) => new()

@@ -88,9 +88,8 @@ internal sealed class Promotion(
     /// <summary>Returns what the operator must resolve first, or null.</summary>
     private async Task<string?> SyncAsync(List<LinkedTopic> topics, CancellationToken cancellation)
     {
-        if (schemas is not null
-            && await schemas.RunAsync(SchemaWork.Finish, cancellation) is { Conflicts: [var conflict, ..] })
-            return conflict;
+        if (schemas is not null && await schemas.RunAsync(SchemaWork.Finish, cancellation) is { Blocker: { } blocker })
+            return blocker.Description;
         if (access is not null)
             await access.RunAsync(cancellation);
         if (topics.Count > 0)

@@ -14,6 +14,16 @@ internal static class RegistryConfigs
     public static JsonObject RequestOf(JsonObject config) => new(config.Select(field => KeyValuePair.Create(
         field.Key == CompatibilityField ? "compatibility" : field.Key, field.Value?.DeepClone())));
 
+    /// <summary>Returns the source's global compatibility level if the target has another one.</summary>
+    public static async Task<string?> FindOtherCompatibilityAsync(
+        LinkedRegistry source, LinkedRegistry target, CancellationToken cancellation)
+    {
+        var wanted = await source.SendAsync(HttpMethod.Get, "config", null, cancellation) as JsonObject;
+        var current = await target.SendAsync(HttpMethod.Get, "config", null, cancellation) as JsonObject;
+        var level = (string?)wanted?[CompatibilityField];
+        return level == (string?)current?[CompatibilityField] ? null : level;
+    }
+
     /// <summary>Returns the difference that remains, or null.</summary>
     /// <param name="source">The source's registry.</param>
     /// <param name="target">The target's registry.</param>

@@ -1,3 +1,5 @@
+using Platform.Operations.Copying;
+
 namespace Platform.Connectors.Links;
 
 /// <summary>The differences between two registries.</summary>
@@ -10,22 +12,29 @@ internal sealed class SchemaComparison(List<SchemaIds> contexts, List<SchemaVers
     /// <summary>The subjects of which the target lacks versions.</summary>
     public List<IGrouping<string, SchemaVersion>> Missing { get; } = [];
 
-    /// <summary>Why other subjects cannot be copied.</summary>
-    public List<string> Conflicts { get; } = [];
+    /// <summary>The differences that an import of <see cref="Missing"/> does not remove.</summary>
+    public List<Difference> Differences { get; } = [];
 
     /// <summary>The ids for which the target would decode the source's records with another schema.</summary>
-    public List<string> Collisions { get; } = [];
+    public List<Difference> Collisions { get; } = [];
 
-    /// <summary>The other differences, which do not block a promotion.</summary>
-    public List<string> Divergences { get; } = [];
+    /// <summary>The first difference that blocks a promotion, or null.</summary>
+    public Difference? Blocker => Differences.Find(difference => difference.Blocks != Blocks.Nothing);
+
+    /// <summary>Adds a difference that leaves records of the source undecodable, and so blocks a promotion.</summary>
+    public void AddConflict(DifferenceKind kind, string? resource, string description) =>
+        Differences.Add(new(kind, description) { Resource = resource, Blocks = Blocks.AnyPromotion });
+
+    /// <summary>Adds a difference that does not block a promotion.</summary>
+    public void AddDivergence(DifferenceKind kind, string? resource, string description) =>
+        Differences.Add(new(kind, description) { Resource = resource });
 
     /// <summary>Adds a subject for which the target has another schema under one of its ids.</summary>
     public void AddCollision(string subject, SchemaVersion taken)
     {
-        var collision = $"The subject {subject} is not copied: the id {taken.Id} has another schema in the target, "
-            + $"under the subject {taken.Subject}.";
-        Conflicts.Add(collision);
-        Collisions.Add(collision);
+        AddConflict(DifferenceKind.Schema, subject, $"The subject {subject} is not copied: the id {taken.Id} has "
+            + $"another schema in the target, under the subject {taken.Subject}.");
+        Collisions.Add(Differences[^1]);
     }
 
     /// <summary>
@@ -44,7 +53,8 @@ internal sealed class SchemaComparison(List<SchemaIds> contexts, List<SchemaVers
                 || contexts.Exists(context => context.Context == latest.Context && latest.Id <= context.SourceMax);
             if (!isOfSource)
                 continue;
-            Divergences.Add($"Version {latest.Number} of the subject {subject} is the latest in the target, but the "
+            AddDivergence(DifferenceKind.Schema, subject,
+                $"Version {latest.Number} of the subject {subject} is the latest in the target, but the "
                 + $"source is at version {source.Number}. If it was withdrawn, delete it in the target too.");
         }
     }
@@ -65,12 +75,14 @@ internal sealed class SchemaComparison(List<SchemaIds> contexts, List<SchemaVers
             var references = absent.SelectMany(version => version.References);
             if (references.Select(diverged.GetValueOrDefault).FirstOrDefault(one => one is not null) is { } referred)
             {
-                Conflicts.Add($"The subject {subject.Key} is not copied: it refers to version {referred.Number} of "
+                AddConflict(DifferenceKind.Schema, subject.Key,
+                    $"The subject {subject.Key} is not copied: it refers to version {referred.Number} of "
                     + $"{referred.Subject}, which is another schema in the target.");
             }
             else if (absent.Find(one => diverged.ContainsKey((one.Subject, one.Number))) is { } first)
             {
-                Divergences.Add($"Version {first.Number} of the subject {subject.Key} has the id {first.Id} in the "
+                AddDivergence(DifferenceKind.Schema, subject.Key,
+                    $"Version {first.Number} of the subject {subject.Key} has the id {first.Id} in the "
                     + $"source, but {idByVersion[(first.Subject, first.Number)]} in the target. The source's schemas "
                     + $"keep their ids under subjects named {SchemaVersion.DisplacedPrefix}ID.");
                 displaced.AddRange(absent.Where(version => !ids.Contains(version.Key)));

@@ -57,12 +57,12 @@ internal sealed class SchemaLoop
         {
             var collision = result.Collisions.FirstOrDefault();
             _state.SeparateRegistries = collision is null ? _registries : null;
-            _state.SchemaHold = collision is null ? null : $"{collision} {LinkRules.CollisionAdvice}";
+            _state.SchemaHold = collision is null ? null : $"{collision.Description} {LinkRules.CollisionAdvice}";
         }
         if (!Imports)
             return;
-        _state.Problems["schema conflicts"] = [.. result.Conflicts, .. result.Divergences];
-        if (result.Conflicts.Count == 0)
+        _state.Problems["schema conflicts"] = [.. result.Differences.Union(result.Collisions)];
+        if (result.Blocker is null)
             _state.SchemasCopiedMs = startedMs;
     }
 }

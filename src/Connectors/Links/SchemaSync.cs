@@ -1,6 +1,7 @@
 using System.Security.Cryptography;
 using System.Text;
 using System.Text.Json.Nodes;
+using Platform.Operations.Copying;
 using Platform.Operations.Services;
 using Platform.Serialization.Registry;
 using Platform.Serialization.Schemas;
@@ -62,7 +63,7 @@ internal sealed class SchemaSync(
     /// <summary>Whether it copies the global config, and more of a subject's config than its compatibility.</summary>
     public bool CopiesConfigs { get; init; }
 
-    /// <summary>Returns the comparison before the run. Its conflicts include the imports that have failed.</summary>
+    /// <summary>Returns the comparison before the run. Its differences include the imports that have failed.</summary>
     /// <exception cref="RegistryException">A registry is unavailable, or denies the listing.</exception>
     public async Task<SchemaComparison> RunAsync(SchemaWork work, CancellationToken cancellation)
     {
@@ -75,7 +76,7 @@ internal sealed class SchemaSync(
                 return result;
             // A subject can refer to a later one, so failed ones are repeated while any other succeeds.
             var missing = result.Missing.ToList();
-            var failures = new List<string>();
+            var failures = new Dictionary<string, string>();
             for (var pending = int.MaxValue; missing.Count > 0 && missing.Count < pending;)
             {
                 pending = missing.Count;
@@ -84,7 +85,8 @@ internal sealed class SchemaSync(
             if (work == SchemaWork.Finish || !_hasCleanedUp)
                 await CleanUpAsync(cancellation);
             _hasCleanedUp = true;
-            result.Conflicts.AddRange(failures);
+            foreach (var (subject, error) in failures)
+                result.AddConflict(DifferenceKind.Schema, subject, $"The subject {subject} is not copied: {error}");
             if (work == SchemaWork.Finish)
                 Keys?.Forget();
             await CompleteAsync(result, isDryRun: false, cancellation);
@@ -115,7 +117,11 @@ internal sealed class SchemaSync(
         }
         result.AddSubjects(subjects, existing);
         foreach (var own in result.Contexts.Select(ids => ids.Upcoming).OfType<SchemaVersion>())
-            result.Collisions.Add($"The source will assign the id {own.Id} of the target's subject {own.Subject}.");
+        {
+            var text = $"The source will assign the id {own.Id} of the target's subject {own.Subject}.";
+            result.Collisions.Add(
+                new(DifferenceKind.Schema, text) { Resource = own.Subject, Blocks = Blocks.AnyPromotion });
+        }
         return result;
     }
 
@@ -133,16 +139,7 @@ internal sealed class SchemaSync(
             return;
         var hasOwnSubjects = existing.Keys.Except(wanted.Keys).Any(subject => !ServiceCatalog.IsReserved(subject));
         if (await RegistryConfigs.CopyGlobalAsync(_source, _target, hasOwnSubjects, isDryRun, cancellation) is { } left)
-            result.Divergences.Add(left);
-    }
-
-    /// <summary>Returns the source's global compatibility level if the target has another one.</summary>
-    public async Task<string?> FindOtherCompatibilityAsync(CancellationToken cancellation)
-    {
-        var source = await _source.SendAsync(HttpMethod.Get, "config", null, cancellation);
-        var target = await _target.SendAsync(HttpMethod.Get, "config", null, cancellation);
-        var level = (string?)source?[RegistryConfigs.CompatibilityField];
-        return level == (string?)target?[RegistryConfigs.CompatibilityField] ? null : level;
+            result.AddDivergence(DifferenceKind.Schema, null, left);
     }
 
     public void Dispose()
@@ -232,14 +229,14 @@ internal sealed class SchemaSync(
     }
 
     /// <summary>
-    /// Removes the subjects that it has imported from the list, and returns why the others have failed.
+    /// Removes the subjects that it has imported from the list, and returns the error of each other one.
     /// </summary>
-    private async Task<List<string>> ImportAllAsync(
+    private async Task<Dictionary<string, string>> ImportAllAsync(
         List<IGrouping<string, SchemaVersion>> subjects, CancellationToken cancellation)
     {
         var live = (await _source.ListAsync(includeDeleted: false, cancellation))
             .Select(one => (one.Subject, one.Number)).ToHashSet();
-        var failures = new List<string>();
+        var failures = new Dictionary<string, string>();
         foreach (var subject in subjects.ToList())
         {
             try
@@ -250,7 +247,7 @@ internal sealed class SchemaSync(
             }
             catch (RegistryException error) when (error.InnerException is null)
             {
-                failures.Add($"The subject {subject.Key} is not copied: {error.Message}");
+                failures[subject.Key] = error.Message;
             }
         }
         return failures;

@@ -30,13 +30,13 @@ internal sealed class ServiceSync(LinkState state) : IAsyncDisposable
     {
         var problems = state.IsFollowing ? await SyncAsync(LinkedService.All, isLast: false, cancellation) : [];
         if (state.IsFollowing && await FindUnselectedAsync(cancellation) is { } unselected)
-            problems.Add(unselected);
+            problems.Add(new(DifferenceKind.Service, unselected));
         state.Problems[$"standby {Subject}"] = problems;
     }
 
     /// <summary>Completes the copies before the last topics are promoted. Returns the obstacle, or null.</summary>
     public async Task<string?> FinishAsync(CancellationToken cancellation) =>
-        (await SyncAsync(LinkedService.All, isLast: true, cancellation)).FirstOrDefault();
+        (await SyncAsync(LinkedService.All, isLast: true, cancellation)).FirstOrDefault()?.Description;
 
     /// <summary>Returns whether share group offsets that were read before this call may be committed. A queue's group
     /// passes its unfinished messages, so its offsets must never be newer than the copy of the queues.</summary>
@@ -86,13 +86,13 @@ internal sealed class ServiceSync(LinkState state) : IAsyncDisposable
         }
     }
 
-    private async Task<List<string>> SyncAsync(
+    private async Task<List<Difference>> SyncAsync(
         IReadOnlyList<LinkedService> services, bool isLast, CancellationToken cancellation)
     {
         await _turn.WaitAsync(cancellation);
         try
         {
-            var problems = new List<string>();
+            var problems = new List<Difference>();
             foreach (var service in services)
             {
                 try
@@ -104,7 +104,9 @@ internal sealed class ServiceSync(LinkState state) : IAsyncDisposable
                     var remedy = error.IsRetriable && error.Code != ErrorCode.InconsistentTopicId
                         ? ""
                         : $" To continue without it, remove it from the link's config {Subject}.";
-                    problems.Add($"The service {service.Name} is not copied: {error.Message.TrimEnd('.')}.{remedy}");
+                    var problem = $"The service {service.Name} is not copied: {error.Message.TrimEnd('.')}.{remedy}";
+                    problems.Add(
+                        new(DifferenceKind.Service, problem) { Resource = service.Name, Blocks = Blocks.FullPromotion });
                 }
             }
             return problems;

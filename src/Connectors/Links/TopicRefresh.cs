@@ -39,13 +39,9 @@ internal sealed class TopicRefresh(LinkState state, Promotion promotion)
         try
         {
             var all = await state.Source.ListTopicsAsync(false, cancellation);
-            state.Problems["patterns"] = [.. UnusedPatterns(all)
-                .Select(pattern => $"No topic that the link may describe in the source matches {pattern}.")];
             await _catalog.ReadAsync(all, cancellation);
-            state.Problems["catalog"] = _catalog.IsUnknown
-                ? [$"The link adds no topics until it can read {TopicKinds.Catalog.DefaultName}: {_catalog.Failure}"]
-                : [];
             current = new SourceTopics(Settings, all, _catalog.Current);
+            ReportSelection(current);
             listed = [.. all.Where(one => IsWanted(one.Name, current, targets.ContainsKey(one.Name)))];
             sources = (await MirrorTopic.ReadAsync(state.Source, listed, cancellation)).ToDictionary(one => one.Name);
         }
@@ -60,8 +56,7 @@ internal sealed class TopicRefresh(LinkState state, Promotion promotion)
         state.SourceTopics = current;
 
         var problems = listed.Where(topic => !sources.ContainsKey(topic.Name) && !state.Topics.ContainsKey(topic.Name))
-            .Select(topic => $"The topic {topic.Name} is not copied. Allow DescribeConfigs on it in the source.")
-            .ToList();
+            .Select(topic => MirrorSetup.Undescribed(topic.Name)).ToList();
         problems.AddRange(await _setup.AddMirrorsAsync(sources.Values, targets, cancellation));
         state.Problems["missing mirror topics"] = problems;
         var absent = listed.Select(topic => topic.Name).Where(name => !targets.ContainsKey(name)).ToList();
@@ -88,13 +83,12 @@ internal sealed class TopicRefresh(LinkState state, Promotion promotion)
         await promotion.RunAsync(ready, cancellation);
     }
 
-    private IEnumerable<string> UnusedPatterns(IEnumerable<TopicMetadata> sources)
+    private void ReportSelection(SourceTopics source)
     {
-        if (Settings.Context.TaskId != 0)
-            return [];
-        var names = sources.Select(topic => topic.Name).Concat(state.Mirrors.Select(topic => topic.Name)).ToHashSet();
-        return Settings.Config.Get(ClusterLinkConnector.Topics).Where(
-            pattern => !names.Contains(pattern) && !names.Any(name => LinkSettings.Matches(pattern, name)));
+        if (Settings.Context.TaskId == 0)
+            state.Problems["patterns"] = [.. source.UnusedPatterns(state.Mirrors.Select(topic => topic.Name))];
+        var problem = $"The link adds no topics until it can read {TopicKinds.Catalog.DefaultName}: {_catalog.Failure}";
+        state.Problems["catalog"] = _catalog.IsUnknown ? [new(DifferenceKind.Topic, problem)] : [];
     }
 
     // Without the catalog, * could select a service's topic with passwords, and its mirror would stay.
@@ -199,9 +193,12 @@ internal sealed class TopicRefresh(LinkState state, Promotion promotion)
             var warnings = due[id].Topic.Warnings;
             warnings.TryRemove("log start", out _);
             if (result.Error == ErrorCode.None)
+            {
                 due[id].TargetStart = starts[id];
-            else
-                warnings["log start"] = $"The log start offset does not follow the source: {result.Error.Describe()}";
+                continue;
+            }
+            warnings["log start"] = new(
+                DifferenceKind.Records, $"The log start offset does not follow the source: {result.Error.Describe()}");
         }
     }
 }

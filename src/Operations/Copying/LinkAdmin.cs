@@ -2,113 +2,19 @@ using System.Text;
 using Platform.Client.Metadata;
 using Platform.Client.Network;
 using Platform.Client.Producing;
-using Platform.Operations.Services;
 using Platform.Protocol.Messages;
 
 namespace Platform.Operations.Copying;
 
-/// <summary>The mirror topics of a link, and its problems that belong to no mirror topic.</summary>
-internal sealed record LinkStatus(string Name, IReadOnlyList<MirrorStatus> Mirrors, IReadOnlyList<string> Problems)
-{
-    /// <summary>Whether a task has reported recently.</summary>
-    public bool IsRunning { get; init; }
-
-    /// <summary>Those of the problems that are not just the restart of a server.</summary>
-    public IReadOnlyList<string> LastingProblems { get; init; } = [];
-
-    /// <summary>Null until a task has reached the source.</summary>
-    public string? SourceClusterId { get; init; }
-
-    /// <summary>The selected topics of the source that the link cannot create.</summary>
-    public int UncopiedTopics { get; init; }
-
-    /// <summary>The target has all schemas that the source had at this time. Null if none are copied.</summary>
-    public long? SchemasCopiedMs { get; init; }
-
-    /// <summary>Whether the target's registry skips the ids of the schemas that it may lack.</summary>
-    public bool HasSeparateSchemaIds { get; init; }
-
-    /// <summary>The copies of the source's service topics.</summary>
-    public IReadOnlyList<(MirrorTopic Topic, StandbyTopic Standby)> Standbys { get; init; } = [];
-
-    /// <summary>Empty until all mirror topics have stopped.</summary>
-    public IReadOnlyList<HandoverStatus> Handovers { get; init; } = [];
-
-    public bool HasStopped => Mirrors.Count > 0 && Mirrors.All(mirror => mirror.Topic.IsStopped);
-
-    /// <summary>Whether the target's services have imported all standby copies.</summary>
-    public bool IsImported => Handovers.Count(handover => handover.IsDone) >= DefinitionCopies.Count();
-
-    /// <summary>What happens, or has happened, to the source's queues, queries, connectors and settings.</summary>
-    public IEnumerable<string> ServiceNotes
-    {
-        get
-        {
-            var waiting = DefinitionCopies
-                .Where(copy => Handovers.All(status => status.Handover.Definitions.Topic != copy.Name))
-                .Select(copy => LinkedService.Of(copy.Kind)!.Name).Distinct().ToList();
-            var notes = Handovers.SelectMany(handover => handover.Describe());
-            if (waiting.Count == 0)
-                return notes;
-            return notes.Append(HasStopped
-                ? $"These services wait for the link's worker: {string.Join(", ", waiting)}. "
-                    + $"Without a worker, run 'platform links failover {Name}'."
-                : $"These services move when all topics have stopped: {string.Join(", ", waiting)}.");
-        }
-    }
-
-    private IEnumerable<StandbyTopic> DefinitionCopies => Standbys.Select(one => one.Standby)
-        .Where(standby => LinkedService.Of(standby.Kind)!.Definitions == standby.Kind);
-
-    /// <summary>Records do not wait for their schemas, so a failover can leave a record without its schema.</summary>
-    public string? PossibleSchemaLoss
-    {
-        get
-        {
-            if (SchemasCopiedMs is not { } copiedMs)
-                return null;
-            var schemas = copiedMs == 0
-                ? "Any schema of the source"
-                : $"Schemas that the source received after {MirrorStatus.TimeOf(copiedMs)}";
-            if (HasSeparateSchemaIds)
-                return $"{schemas} may be missing. To decode their records, import them with their ids.";
-            return $"{schemas} may be missing. Import those with their ids before you start producers, "
-                + "because new schemas would get the same ids.";
-        }
-    }
-
-    /// <summary>False for a deleted link, of which only stopped topics or outdated reports remain.</summary>
-    public bool IsInUse => IsRunning || Mirrors.Any(mirror => !mirror.Topic.IsStopped);
-
-    /// <summary>
-    /// Why a promotion of all topics must not start; null if it may. A link whose topics have all stopped creates no
-    /// further ones.
-    /// </summary>
-    public string? FullPromotionBlocker => UncopiedTopics == 0
-        ? null
-        : $"{Words.Count(UncopiedTopics, "topic")} would stay behind. {string.Join(' ', Problems)} "
-            + "To promote the others, select them by name.";
-
-    /// <summary>Names the groups of these topics, whose offsets are older than the records. Null without any.</summary>
-    public static string? PossibleRepeats(IReadOnlyList<MirrorStatus> mirrors)
-    {
-        var groups = mirrors.SelectMany(mirror => mirror.Report?.Groups?.Keys ?? []).Distinct().ToList();
-        // The import reports on each query whose position is copied.
-        groups.RemoveAll(group => GroupKind.QueryOf(group) is not null
-            && mirrors.Any(mirror => mirror.Topic.Name == TopicKinds.TaskPositions.NameFor(group)));
-        if (groups.Count == 0)
-            return null;
-        return $"These groups can read some records again: {string.Join(", ", groups.Order(StringComparer.Ordinal))}. "
-            + "If one belongs to an exactly-once Kafka Streams application, reset it, or check its results for "
-            + "duplicates.";
-    }
-
-    public List<MirrorStatus> ReadOnlyMirrors() => [.. Mirrors.Where(mirror => !mirror.Topic.IsStopped)];
-}
-
 /// <summary>Reads and controls links through the target cluster alone, so it needs neither worker nor source.</summary>
 internal sealed class LinkAdmin(AdminClient admin)
 {
+    private static readonly TimeSpan CheckInterval = TimeSpan.FromMilliseconds(500);
+    private static readonly TimeSpan ImportTimeout = TimeSpan.FromSeconds(30);
+
+    /// <summary>A worker that has just stopped still counts as running.</summary>
+    private static readonly TimeSpan HandoverTimeout = TimeSpan.FromSeconds(20);
+
     /// <summary>The number of the task that copies a topic.</summary>
     public static int TaskOf(string topic, int tasks) => Murmur2.Partition(Encoding.UTF8.GetBytes(topic), tasks);
 
@@ -155,18 +61,30 @@ internal sealed class LinkAdmin(AdminClient admin)
         var selected = mirrors.ToList();
         await AlterAsync(selected,
             mirror => MirrorTopic.Stop(MirrorTopic.FailedOver, mirror.EndOffsets, mirror.NowMs), cancellation);
-        try
+        var names = selected.Select(mirror => mirror.Topic.Link).ToHashSet();
+        await HandOverWithoutWorkerAsync(names, isWorkerOverdue: false, cancellation);
+    }
+
+    /// <summary>
+    /// Waits until the target's services have imported the copies of a link whose last topics have just stopped, or
+    /// until a timeout. An application that creates its queue or its query earlier would keep the moved one out.
+    /// </summary>
+    /// <returns>The latest status.</returns>
+    public async Task<LinkStatus> AwaitImportAsync(LinkStatus link, CancellationToken cancellation)
+    {
+        var time = admin.Cluster.Options.TimeProvider;
+        var start = time.GetTimestamp();
+        while (link.Standbys.Count > 0 && time.GetElapsedTime(start) < ImportTimeout)
         {
-            // A running link hands over by itself, because only its worker can find out whether the source is lost.
-            var names = selected.Select(mirror => mirror.Topic.Link).ToHashSet();
-            var links = await ListAsync(cancellation);
-            foreach (var link in links.Where(link => names.Contains(link.Name) && !link.IsRunning))
-                await new HandoverLog(admin).HandOverAsync(link, isSourceLost: true, cancellation);
+            await Task.Delay(CheckInterval, time, cancellation);
+            link = (await ListAsync(cancellation)).Find(one => one.Name == link.Name) ?? link;
+            if (!link.HasStopped || link.IsImported)
+                break;
+            var isWorkerOverdue = time.GetElapsedTime(start) > HandoverTimeout;
+            if (link.Handovers.Count == 0)
+                await HandOverWithoutWorkerAsync([link.Name], isWorkerOverdue, cancellation);
         }
-        catch (KafkaException)
-        {
-            // The topics are writable, and the link's status shows which services wait.
-        }
+        return link;
     }
 
     /// <summary>Removes what remains of a link after its connector. Read-only mirror topics stay as they are.</summary>
@@ -213,14 +131,16 @@ internal sealed class LinkAdmin(AdminClient admin)
                 var seenMs = tasks.Count == 0 ? 0 : tasks[TaskOf(topic.Name, tasks.Count)].UpdatedMs;
                 mirrors.Add(new MirrorStatus(topic, offsets, current, nowMs) { TaskSeenMs = seenMs });
             }
-            var problems = tasks.SelectMany(task => task.Warnings ?? []).Distinct().ToList();
+            var differences = DifferencesOf(tasks, reports.GetValueOrDefault((link, LinkReports.Exclusions)));
             if (hidden.Any(name => reports.ContainsKey((link, name))))
-                problems.Insert(0, "Some mirror topics are left out. Allow Describe and DescribeConfigs on them.");
-            links.Add(new LinkStatus(link, mirrors, problems)
+            {
+                differences.Insert(0, new(DifferenceKind.Permission,
+                    "Some mirror topics are left out. Allow Describe and DescribeConfigs on them."));
+            }
+            links.Add(new LinkStatus(link, mirrors, differences)
             {
                 Standbys = [.. standbys[link]],
                 Handovers = [.. handovers.Where(status => IsCurrent(status.Handover, link, mirrors))],
-                LastingProblems = [.. tasks.SelectMany(task => task.LastingWarnings ?? []).Distinct()],
                 UncopiedTopics = tasks.Sum(task => task.UncopiedTopics ?? 0),
                 SchemasCopiedMs = tasks.Max(task => task.SchemasCopiedMs),
                 HasSeparateSchemaIds = tasks.Exists(task => task.SeparateRegistries is not null),
@@ -229,6 +149,30 @@ internal sealed class LinkAdmin(AdminClient admin)
             });
         }
         return [.. links.OrderBy(link => link.Name, StringComparer.Ordinal)];
+    }
+
+    // Several tasks can report the same difference, each since another time.
+    private static List<Difference> DifferencesOf(List<LinkReport> tasks, LinkReport? exclusions) =>
+    [
+        .. tasks.SelectMany(task => task.ReadDifferences()).GroupBy(one => one with { IsLasting = false })
+            .Select(same => same.Key with { IsLasting = same.Any(one => one.IsLasting) }),
+        .. exclusions?.ReadDifferences() ?? [],
+    ];
+
+    // A running link hands over by itself, because only its worker can find out whether the source is lost.
+    private async Task HandOverWithoutWorkerAsync(
+        IReadOnlyCollection<string> names, bool isWorkerOverdue, CancellationToken cancellation)
+    {
+        try
+        {
+            var links = (await ListAsync(cancellation)).Where(link => names.Contains(link.Name));
+            foreach (var link in links.Where(link => isWorkerOverdue || !link.IsRunning))
+                await new HandoverLog(admin).HandOverAsync(link, isSourceLost: true, cancellation);
+        }
+        catch (KafkaException)
+        {
+            // The topics are writable, and the link's status shows which services wait.
+        }
     }
 
     // An earlier link can have had the same name.

@@ -51,16 +51,25 @@ internal sealed record LinkReport(long UpdatedMs)
 
     public PromotionVote? Promotion { get; init; }
 
-    public IReadOnlyList<string>? Warnings { get; init; }
+    public IReadOnlyList<Difference>? Differences { get; init; }
 
-    /// <summary>Only in the report of a task: those of its warnings whose cause has outlasted its retries.</summary>
-    public IReadOnlyList<string>? LastingWarnings { get; init; }
+    /// <summary>The descriptions of <see cref="Differences"/>. Version 0.3 writes and reads only these.</summary>
+    public IReadOnlyList<string>? Warnings { get; init; }
 
     /// <summary>By group, digests of the offsets that the link has committed, or is about to.</summary>
     public IReadOnlyDictionary<string, string>? Groups { get; init; }
 
     /// <summary>Digests of the ACLs and quotas that the link has created, and therefore may remove.</summary>
     public IReadOnlyList<string>? Copied { get; init; }
+
+    /// <summary>The differences, whichever version has written the report.</summary>
+    public IEnumerable<Difference> ReadDifferences() =>
+        Differences ?? (Warnings ?? []).Select(text => new Difference(DifferenceKind.Other, text));
+
+    /// <summary>Sets the differences for the readers of all versions.</summary>
+    public LinkReport With(IReadOnlyList<Difference> differences) => differences.Count == 0
+        ? this with { Differences = null, Warnings = null }
+        : this with { Differences = differences, Warnings = [.. differences.Select(one => one.Description)] };
 }
 
 /// <summary>The compacted topic in which links report on their sources, which only their workers can reach.</summary>
@@ -72,6 +81,9 @@ internal static class LinkReports
     public const char Special = '#';
 
     public const string TaskPrefix = "#task-";
+
+    /// <summary>The subject of the expected differences of a whole link, which are written when they change.</summary>
+    public const string Exclusions = "#exclusions";
 
     /// <summary>A task reports at least this often.</summary>
     public const int IntervalMs = 2000;

@@ -74,14 +74,34 @@ internal sealed record MirrorStatus(MirrorTopic Topic, IReadOnlyList<long> EndOf
         }
     }
 
-    /// <summary>Problems that do not stop the copy, and writes to the source of a stopped topic.</summary>
-    public IReadOnlyList<string> Warnings
+    /// <summary>The reason why the topic is not copied or promoted, and then its <see cref="Warnings"/>.</summary>
+    public IEnumerable<Difference> Differences
     {
         get
         {
-            List<string> warnings = [.. Report?.Warnings ?? []];
+            var all = Warnings;
+            if ((PromotionBlocker ?? Problem) is { } problem)
+                all.Insert(0, new(DifferenceKind.Records, problem) { Blocks = Blocks.AnyPromotion });
+            return all.Select(one => one with
+            {
+                MirrorTopic = Topic.Name,
+                Blocks = Topic.IsStopped ? Blocks.Nothing : one.Blocks,
+                IsLasting = one.IsLasting && !Topic.IsStopped,
+            });
+        }
+    }
+
+    /// <summary>Differences that do not stop the copy, and writes to the source of a stopped topic.</summary>
+    public List<Difference> Warnings
+    {
+        get
+        {
+            List<Difference> warnings = [.. Report?.ReadDifferences() ?? []];
             if (Topic.IsStopped && Lag is > 0 and var lag)
-                warnings.Add($"The source has {lag} offset{(lag == 1 ? "" : "s")} beyond those that were copied.");
+            {
+                warnings.Add(new(DifferenceKind.Records,
+                    $"The source has {lag} offset{(lag == 1 ? "" : "s")} beyond those that were copied."));
+            }
             return warnings;
         }
     }

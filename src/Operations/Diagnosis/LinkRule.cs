@@ -47,9 +47,9 @@ internal static class LinkRule
                 $"Link {link.Name} cannot copy {TopicsOf(byState[MirrorState.SourceUnavailable])} from its source.",
                 "Read the cause on the Cluster links page. If the source is lost, run 'platform links failover'.");
         }
-        else if (IsFollowing(link) && link.LastingProblems is [var first, ..])
+        else if (IsFollowing(link) && LastingOf(link) is [var first, ..] lasting)
         {
-            var more = link.LastingProblems.Count - 1;
+            var more = lasting.Count - 1;
             var others = more == 0 ? "" : $" It has {Words.Count(more, "other problem")}.";
             yield return About(link, IncompleteId, $"Link {link.Name} does not copy everything. {first}{others}",
                 $"A failover would lack this. 'platform links describe {link.Name}' lists all problems.");
@@ -68,6 +68,9 @@ internal static class LinkRule
                 "Look for an open transaction or a quota in the source, or raise the link's tasks.max.");
         }
     }
+
+    private static List<string> LastingOf(LinkStatus link) =>
+        [.. Difference.Summarize(link.Differences.Where(static difference => difference.IsLasting))];
 
     // Once all topics have stopped, the target no longer depends on the source.
     private static bool IsFollowing(LinkStatus link) =>

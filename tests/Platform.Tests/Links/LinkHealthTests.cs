@@ -93,9 +93,10 @@ public sealed class LinkHealthTests(LinkSites sites) : IClassFixture<LinkSites>
         await LinkReports.EnsureTopicAsync(sites.Target, default);
         await Eventually.TrueAsync(async () => (await sites.Target.ListTopicsAsync()).Any(topic => topic.Name == link));
         var id = (await sites.Target.DescribeTopicsAsync([link]))[0].Id.ToString();
-        var report = new LinkReport(NowMs - silenceMs) { LastingWarnings = lastingWarnings };
+        var report = new LinkReport(NowMs - silenceMs);
+        var lasting = lastingWarnings.Select(text => new Difference(DifferenceKind.Schema, text) { IsLasting = true });
         await using var producer = LinkReports.CreateProducer(sites.Target.Cluster.Options);
-        await producer.SendAsync(LinkReports.RecordOf(link, LinkReports.TaskPrefix + 0, report));
+        await producer.SendAsync(LinkReports.RecordOf(link, LinkReports.TaskPrefix + 0, report.With([.. lasting])));
         var ofTopic = report with { TopicId = id, Partitions = [partition], Problem = problem };
         await producer.SendAsync(LinkReports.RecordOf(link, link, ofTopic));
     }

@@ -28,7 +28,7 @@ public sealed class LinkMetricsTests(CliFolder cli, ClusterPair clusters) : Link
     }
 
     /// <summary>A line for each series, with its name, the values of its labels, and its value.</summary>
-    private static List<string> Measure()
+    internal static List<string> Measure()
     {
         var lines = new List<string>();
         using var listener = new MeterListener();

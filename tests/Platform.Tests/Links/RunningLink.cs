@@ -10,6 +10,8 @@ internal sealed class RunningLink : IAsyncDisposable
     /// <summary>Most steps of a test wait for a refresh and a report. Links on workers keep the defaults.</summary>
     private const int IntervalMs = 200;
 
+    private const int LastingMs = 3000;
+
     private readonly CancellationTokenSource _stopping = new();
     private readonly LinkTask _task;
     private readonly Task _running;
@@ -34,6 +36,7 @@ internal sealed class RunningLink : IAsyncDisposable
         {
             RefreshIntervalMs = IntervalMs,
             ReportIntervalMs = IntervalMs,
+            LastingMs = LastingMs,
         };
         _running = RunAsync();
     }

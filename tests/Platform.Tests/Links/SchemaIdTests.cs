@@ -129,7 +129,7 @@ public sealed class SchemaIdTests : IAsyncLifetime
 
         await UntilDescribedAsync("because the target would decode them with the wrong schema");
 
-        Assert.Contains(cause, string.Join(' ', check.Omissions));
+        Assert.Contains(cause, string.Join(' ', check.Differences));
         Assert.Contains(cause, await RunAsync("describe"));
         Assert.Equal("", await _target.ValuesAsync(Topic));
         using var http = new HttpClient { BaseAddress = _target.RegistryUrl };

@@ -80,15 +80,12 @@ internal static class MirrorForms
         return mirrors;
     }
 
-    private static List<string> WarningsOf(MirrorVerb verb, LinkStatus link)
+    private static List<string> WarningsOf(MirrorVerb verb, LinkStatus link) => verb switch
     {
-        if (verb != MirrorVerb.Failover)
-            return verb == MirrorVerb.Promote ? MirrorRow.ProblemsOf(link) : [];
-        var losses = link.Mirrors.GroupBy(mirror => mirror.PossibleLoss, mirror => mirror.Topic.Name)
-            .Select(same => $"{Words.Names(same)}: {same.Key}");
-        string?[] ofLink = [link.PossibleSchemaLoss, LinkStatus.PossibleRepeats(link.Mirrors), .. link.ServiceNotes];
-        return [.. losses, .. ofLink.OfType<string>(), .. MirrorRow.ProblemsOf(link)];
-    }
+        MirrorVerb.Promote => [.. Difference.Summarize(link.Differences)],
+        MirrorVerb.Failover => [.. Difference.Summarize(link.FailoverDifferences()), .. link.ServiceNotes],
+        _ => [],
+    };
 
     private static string EffectOf(MirrorVerb verb) => verb switch
     {

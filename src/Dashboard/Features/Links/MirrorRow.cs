@@ -32,15 +32,4 @@ internal sealed record MirrorRow(
         return new MirrorRow(mirror.Topic.Link, mirror.Topic.Name, mirror.State, isStopped ? null : mirror.Lag,
             isStopped ? null : mirror.LagMs / 1000 * 1000, mirror.CaughtUpMs is null ? percent : Done);
     }
-
-    /// <summary>The problems of a link and of its topics. Topics with the same problem share a line.</summary>
-    public static List<string> ProblemsOf(LinkStatus link)
-    {
-        var ofTopics = link.Mirrors
-            .SelectMany(mirror => mirror.Warnings.Prepend(mirror.Problem).OfType<string>(),
-                (mirror, text) => (mirror.Topic.Name, Text: text))
-            .GroupBy(problem => problem.Text, problem => problem.Name)
-            .Select(same => $"{Words.Names(same)}: {same.Key}");
-        return [.. ofTopics, .. link.Problems];
-    }
 }

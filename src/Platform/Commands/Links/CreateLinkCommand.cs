@@ -139,12 +139,22 @@ internal static class CreateLinkCommand
             throw new CommandException(problem);
         var survey = new LinkSurvey(settings, source, target);
         await survey.RunAsync(cancellation);
-        var lines = survey.Omissions.Select(omission => $"  {omission.Kind}: {omission.Description}");
+        PrintSurvey(name, survey, output);
+    }
+
+    private static void PrintSurvey(string name, LinkSurvey survey, Output output)
+    {
+        // Version 0.3 has printed this kind in capitals.
+        static string KindOf(Difference difference) =>
+            difference.Kind == DifferenceKind.Acl ? "ACL" : StoredNames<DifferenceKind>.Of(difference.Kind);
+
+        var lines = survey.Differences.Select(difference => $"  {KindOf(difference)}: {difference}");
+        var omissions = survey.Differences.Select(one => new { Kind = KindOf(one), one.Description });
         var summary = $"the link would copy {Output.Count(survey.Topics.Count, "topic")}";
         output.Done(
-            survey.Omissions.Count == 0
+            survey.Differences.Count == 0
                 ? summary
                 : string.Join('\n', lines.Prepend($"{summary}, and would not carry over:")),
-            new { Link = name, survey.Topics, survey.Omissions });
+            new { Link = name, survey.Topics, omissions, survey.Differences });
     }
 }

@@ -1,4 +1,3 @@
-using Platform.Client;
 using Platform.Connectors.Links;
 using Platform.Operations.Copying;
 
@@ -8,9 +7,6 @@ namespace Platform.Commands.Links;
 internal static class CutoverCommands
 {
     private static readonly TimeSpan CheckInterval = TimeSpan.FromMilliseconds(500);
-
-    private static readonly TimeSpan ImportTimeout = TimeSpan.FromSeconds(30);
-    private static readonly TimeSpan HandoverTimeout = TimeSpan.FromSeconds(20);
 
     private static readonly Option<bool> DryRun = new("--dry-run") { Description = "Only show what would happen." };
 
@@ -37,56 +33,35 @@ internal static class CutoverCommands
         AdminClient admin, ParseResult parsed, Output output, CancellationToken cancellation)
     {
         var link = await FindWithMirrorsAsync(admin, parsed, cancellation);
-        var mirrors = link.ReadOnlyMirrors();
+        var selected = link with { Mirrors = link.ReadOnlyMirrors() };
         if (!parsed.GetValue(DryRun))
-            await new LinkAdmin(admin).FailOverAsync(mirrors, cancellation);
-        var services = await AwaitServicesAsync(admin, parsed, link, cancellation);
-        var rows = mirrors.ConvertAll(mirror => new
+        {
+            var links = new LinkAdmin(admin);
+            await links.FailOverAsync(selected.Mirrors, cancellation);
+            link = await links.AwaitImportAsync(link, cancellation);
+        }
+        var rows = selected.Mirrors.Select(mirror => new
         {
             Topic = mirror.Topic.Name,
             mirror.Lag,
             mirror.CaughtUpMs,
             Loss = mirror.PossibleLoss,
-            mirror.Warnings,
+            Warnings = mirror.Warnings.Select(warning => warning.Description),
         });
         var action = parsed.GetValue(DryRun) ? "would fail over" : "failed over";
-        var repeats = LinkStatus.PossibleRepeats(mirrors);
-        var lines = rows.SelectMany(row => row.Warnings.Prepend(row.Loss), (row, text) => $"{row.Topic}: {text}")
-            .Append(link.PossibleSchemaLoss).Append(repeats).OfType<string>().Concat(link.Problems).Concat(services);
-        output.Done(
-            string.Join('\n', lines.Append($"{action} {Output.Count(rows.Count, "mirror topic")}")),
-            new { action, Mirrors = rows, SchemaLoss = link.PossibleSchemaLoss, repeats, link.Problems, services });
-    }
-
-    // An application that creates its queue or its query before the import would keep the moved one out.
-    private static async Task<List<string>> AwaitServicesAsync(
-        AdminClient admin, ParseResult parsed, LinkStatus link, CancellationToken cancellation)
-    {
-        var deadline = DateTimeOffset.UtcNow + ImportTimeout;
-        var workerDeadline = DateTimeOffset.UtcNow + HandoverTimeout;
-        while (link.Standbys.Count > 0 && !parsed.GetValue(DryRun) && DateTimeOffset.UtcNow < deadline)
+        var differences = selected.FailoverDifferences();
+        var lines = differences.Select(difference => difference.ToString()).Concat(link.ServiceNotes)
+            .Append($"{action} {Output.Count(selected.Mirrors.Count, "mirror topic")}");
+        output.Done(string.Join('\n', lines), new
         {
-            await Task.Delay(CheckInterval, cancellation);
-            link = (await new LinkAdmin(admin).ListAsync(cancellation)).Find(one => one.Name == link.Name) ?? link;
-            if (!link.HasStopped || link.IsImported)
-                break;
-            // The link's worker may have just stopped.
-            if (link.Handovers.Count == 0 && (!link.IsRunning || DateTimeOffset.UtcNow > workerDeadline))
-                await TryHandOverAsync(admin, link, cancellation);
-        }
-        return [.. link.ServiceNotes];
-    }
-
-    private static async Task TryHandOverAsync(AdminClient admin, LinkStatus link, CancellationToken cancellation)
-    {
-        try
-        {
-            await new HandoverLog(admin).HandOverAsync(link, isSourceLost: true, cancellation);
-        }
-        catch (KafkaException)
-        {
-            // The topics are writable, and the notes say which services wait.
-        }
+            action,
+            Mirrors = rows,
+            SchemaLoss = selected.PossibleSchemaLoss,
+            Repeats = selected.PossibleRepeats,
+            selected.Problems,
+            differences,
+            Services = link.ServiceNotes,
+        });
     }
 
     private static async Task PromoteAsync(
@@ -94,19 +69,20 @@ internal static class CutoverCommands
     {
         var link = await FindWithMirrorsAsync(admin, parsed, cancellation);
         var mirrors = link.ReadOnlyMirrors();
+        var selected = link with { Mirrors = mirrors };
         if (parsed.GetValue(DryRun))
-            LinkOutput.Print(link with { Mirrors = mirrors }, output);
+            LinkOutput.Print(selected, output);
         ThrowIfBlocked(mirrors);
         var selectsAll = parsed.GetValue(LinksCommand.Topic) is not [_, ..] patterns || patterns.Contains("*");
         if (selectsAll && link.FullPromotionBlocker is { } blocker)
             throw new UnfinishedException(blocker);
         if (parsed.GetValue(DryRun))
         {
-            Output.Warning("A dry run does not check whether producers or consumers still use the source.");
+            FinishDryRun(selected, selectsAll, parsed.GetValue(AllowInexactOffsets));
             return;
         }
-        foreach (var problem in link.Problems)
-            Output.Warning(problem);
+        foreach (var problem in link.Reported.Where(difference => !difference.IsExpected))
+            Output.Warning(problem.ToString());
         var links = new LinkAdmin(admin);
         var request = MirrorTopic.PromotionRequest(parsed.GetValue(AllowInexactOffsets));
         await links.RequestAsync(mirrors, request, cancellation);
@@ -122,9 +98,22 @@ internal static class CutoverCommands
             await WarnOfStoppedAsync(admin, parsed, topics);
             throw;
         }
-        foreach (var note in await AwaitServicesAsync(admin, parsed, link, cancellation))
+        var promoted = await AwaitLastReportAsync(admin, parsed, topics, cancellation);
+        foreach (var note in (await links.AwaitImportAsync(link, cancellation)).ServiceNotes)
             await Console.Error.WriteLineAsync(Hosting.Printable.Line(note));
-        LinkOutput.Done(output, "promoted", mirrors);
+        // The other differences have been warnings.
+        var lines = promoted.Reported.Where(one => one.IsExpected).Select(one => one.ToString())
+            .Append($"promoted {Output.Count(topics.Count, "mirror topic")}");
+        output.Done(string.Join('\n', lines), new { Action = "promoted", topics, promoted.Differences });
+    }
+
+    // A real promotion waits instead, because the link checks again, and the operator can remove the cause meanwhile.
+    private static void FinishDryRun(LinkStatus link, bool selectsAll, bool allowsInexactOffsets)
+    {
+        Output.Warning("A dry run does not check whether producers or consumers still use the source.");
+        var blocker = link.Differences.Find(one => !one.IsExpected && one.Prevents(selectsAll, allowsInexactOffsets));
+        if (blocker is not null)
+            throw new UnfinishedException($"the promotion would not finish. {blocker}");
     }
 
     // The link can stop the topics just before the request is withdrawn.
@@ -159,10 +148,7 @@ internal static class CutoverCommands
             var mirrors = link.Mirrors.Where(mirror => topics.Contains(mirror.Topic.Name)).ToList();
             var waiting = mirrors.FindAll(mirror => !mirror.Topic.IsStopped);
             if (waiting.Count == 0)
-            {
-                await PrintWarningsAsync(admin, parsed, topics, cancellation);
                 return;
-            }
             ThrowIfBlocked(
                 waiting.FindAll(one => one.State == MirrorState.Failed || one.Report?.IsSourceMissing == true));
             var news = waiting.Where(
@@ -182,22 +168,25 @@ internal static class CutoverCommands
     }
 
     // The link reports on its last sync of the groups only after it has made the topics writable.
-    private static async Task PrintWarningsAsync(
+    private static async Task<LinkStatus> AwaitLastReportAsync(
         AdminClient admin, ParseResult parsed, HashSet<string> topics, CancellationToken cancellation)
     {
         var deadline = DateTimeOffset.UtcNow.AddMilliseconds(MirrorStatus.MaxSilenceMs);
-        while (DateTimeOffset.UtcNow < deadline)
+        LinkStatus link;
+        do
         {
             await Task.Delay(CheckInterval, cancellation);
-            var link = await LinksCommand.FindAsync(admin, parsed, cancellation);
-            var mirrors = link.Mirrors.Where(mirror => topics.Contains(mirror.Topic.Name)).ToList();
-            if (mirrors.Exists(mirror => mirror.TaskSeenMs <= mirror.Topic.SwitchMs))
+            link = await LinksCommand.FindAsync(admin, parsed, cancellation);
+            link = link with { Mirrors = [.. link.Mirrors.Where(mirror => topics.Contains(mirror.Topic.Name))] };
+            if (link.Mirrors.Any(mirror => mirror.TaskSeenMs <= mirror.Topic.SwitchMs))
                 continue;
-            foreach (var warning in mirrors.SelectMany(mirror => mirror.Report?.Warnings ?? []).Distinct())
+            foreach (var warning in Difference.Summarize(link.Mirrors.SelectMany(mirror => mirror.Differences)))
                 Output.Warning(warning);
-            return;
+            return link;
         }
+        while (DateTimeOffset.UtcNow < deadline);
         Output.Warning("The link has not reported on its last sync. Check the offsets of the groups in the target.");
+        return link;
     }
 
     private static void ThrowIfBlocked(List<MirrorStatus> mirrors)

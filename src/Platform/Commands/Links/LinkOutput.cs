@@ -15,22 +15,18 @@ internal static class LinkOutput
             mirror.Lag,
             LagSeconds = mirror.Topic.IsStopped ? null : mirror.LagMs / 1000,
             mirror.Problem,
-            mirror.Warnings,
+            Warnings = mirror.Warnings.Select(warning => warning.Description),
         }).ToList();
         if (output.IsJson)
         {
-            Output.Json(new { Link = link.Name, Mirrors = rows, link.Problems, Services = link.ServiceNotes });
+            Output.Json(
+                new { Link = link.Name, Mirrors = rows, link.Problems, link.Differences, Services = link.ServiceNotes });
             return;
         }
         output.Rows(
             rows, ("TOPIC", row => row.Topic), ("STATE", row => row.State), ("PARTITIONS", row => row.Partitions),
             ("LAG", row => row.Lag), ("LAG SECONDS", row => row.LagSeconds));
-        foreach (var row in rows)
-        {
-            foreach (var text in row.Warnings.Prepend(row.Problem).OfType<string>())
-                Output.Line($"{row.Topic}: {text}");
-        }
-        foreach (var line in link.Problems.Concat(link.ServiceNotes))
+        foreach (var line in link.Differences.Select(difference => difference.ToString()).Concat(link.ServiceNotes))
             Output.Line(line);
     }
 

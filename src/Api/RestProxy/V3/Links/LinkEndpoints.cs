@@ -91,8 +91,12 @@ internal static class LinkEndpoints
         return new KafkaLinkResource(
             "KafkaLinkData", urls.Metadata(urls.Url("links", link.Name), "link", link.Name), link.Name, link.Name,
             link.SourceClusterId, link.SourceClusterId, link.ReadOnlyMirrors().ConvertAll(mirror => mirror.Topic.Name),
-            state, problems is null ? "NO_ERROR" : "UNKNOWN", problems);
+            state, problems is null ? "NO_ERROR" : "UNKNOWN", problems, link.Differences.ConvertAll(Describe));
     }
+
+    private static LinkDifference Describe(Difference difference) => new(
+        StoredNames<DifferenceKind>.Of(difference.Kind), difference.Description, difference.Resource,
+        difference.MirrorTopic, StoredNames<Blocks>.Of(difference.Blocks), difference.IsExpected, difference.IsLasting);
 
     private static string StateOf(FoundLink link)
     {

@@ -11,10 +11,24 @@ namespace Platform.Api.RestProxy.V3.Links;
 /// <param name="LinkState">ACTIVE, PAUSED, FAILED, or UNAVAILABLE without a task or a source.</param>
 /// <param name="LinkError">NO_ERROR, or UNKNOWN if link_error_message is set.</param>
 /// <param name="LinkErrorMessage">The problems that belong to no mirror topic.</param>
+/// <param name="Differences">Everything but the lag that a failover would lack. Platform only.</param>
 internal sealed record KafkaLinkResource(
     string Kind, ResourceMetadata Metadata, string LinkName, string ClusterLinkId, string? SourceClusterId,
     string? RemoteClusterId, IReadOnlyList<string> TopicNames, string LinkState, string LinkError,
-    string? LinkErrorMessage);
+    string? LinkErrorMessage, IReadOnlyList<LinkDifference> Differences);
+
+/// <summary>Something that the target of a link would lack after a failover.</summary>
+/// <param name="Kind">records, topic, config, group, acl, quota, user, schema, encryption-key, exporter, service,
+/// permission or other.</param>
+/// <param name="Description">The cause and the remedy. Its wording can change.</param>
+/// <param name="Resource">The name of the topic, group, subject or config, if it is about exactly one.</param>
+/// <param name="MirrorTopic">The only mirror topic that it affects. Null if it affects the whole link.</param>
+/// <param name="Blocks">nothing, exact-promotion, full-promotion or any-promotion.</param>
+/// <param name="IsExpected">Whether a healthy link has it too, by design or by its configs.</param>
+/// <param name="IsLasting">Whether it has lasted long enough to raise the alert link-incomplete.</param>
+internal sealed record LinkDifference(
+    string Kind, string Description, string? Resource, string? MirrorTopic, string Blocks, bool IsExpected,
+    bool IsLasting);
 
 /// <summary>A config of a cluster link. A sensitive one has no value.</summary>
 internal sealed record KafkaLinkConfigResource(
@@ -47,7 +61,8 @@ internal sealed record MirrorLag(int Partition, long Lag, long LastSourceFetchOf
 /// <param name="ErrorCode">Null if the action applies to the topic.</param>
 /// <param name="ErrorMessage">Why the topic is unchanged.</param>
 /// <param name="MirrorLags">The lag of each partition before the action.</param>
-/// <param name="Warning">The records that a failover may leave in the source. Platform only.</param>
+/// <param name="Warning">The records that a failover may leave in the source, and the differences. Platform
+/// only.</param>
 internal sealed record MirrorActionResult(
     string Kind, ResourceMetadata Metadata, string MirrorTopicName, int? ErrorCode, string? ErrorMessage,
     IReadOnlyList<MirrorLag> MirrorLags, string? Warning)

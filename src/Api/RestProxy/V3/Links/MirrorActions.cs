@@ -63,12 +63,9 @@ internal static class MirrorActions
         return new(new("AlterMirrorsDataList", metadata, results));
     }
 
-    private static string FailoverWarningOf(LinkStatus link, MirrorStatus mirror)
-    {
-        string?[] parts =
-            [mirror.PossibleLoss, .. mirror.Warnings, link.PossibleSchemaLoss, LinkStatus.PossibleRepeats([mirror])];
-        return string.Join(' ', parts.OfType<string>());
-    }
+    // The result already names its topic.
+    private static string FailoverWarningOf(LinkStatus link, MirrorStatus mirror) => string.Join(
+        ' ', (link with { Mirrors = [mirror] }).FailoverDifferences().Select(difference => difference.Description));
 
     private static ProblemException? ProblemOf(MirrorStatus mirror, MirrorAction action, MirrorStatus? blocked)
     {
