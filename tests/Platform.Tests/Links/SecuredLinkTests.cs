@@ -89,7 +89,7 @@ public sealed class SecuredLinkTests(CliCluster cli, ClusterPair clusters, Secur
 
         await UntilDescribedAsync("The last sync has failed: The link may see only 0 of the source's groups");
         await UntilDescribedAsync("The ACLs are not copied. Allow Describe in the source");
-        Assert.Contains("The link may see only 0 groups", check);
+        Assert.Contains("The link may see only 0 of the source's groups", check);
     }
 
     [Fact]
