@@ -23,6 +23,9 @@ internal sealed class LinkMetrics : IDisposable
         AddPerTopic("mirror_lag", "Offsets of the source that a mirror topic lacks.", mirror => mirror.Lag);
         AddPerTopic("mirror_lag_seconds", "Age of the oldest record that a failover could lose.",
             mirror => mirror.LagMs / 1000);
+        _meter.CreateObservableCounter(Prefix + "copied_bytes_total", () => Topics.Select(BytesOf), unit: null,
+            "Bytes of the record batches that the task has appended to a mirror topic, with their compression.",
+            PrometheusExporter.Labels("link", "topic"));
         _meter.CreateObservableGauge(Prefix + "mirror_state", () => Current.Select(StateOf), unit: null,
             "1 for the current state of each mirror topic.", PrometheusExporter.Labels("link", "state", "topic"));
         _meter.CreateObservableGauge(Prefix + "problems", () => OfTask(Status.Differences.Count(one => one.IsLasting)),
@@ -36,6 +39,8 @@ internal sealed class LinkMetrics : IDisposable
     /// <summary>The task's part of the link at its last report.</summary>
     public LinkStatus Status { get; set; }
 
+    public IReadOnlyList<LinkedTopic> Topics { get; set; } = [];
+
     // The lag in seconds must keep growing if the task can no longer report.
     private IEnumerable<MirrorStatus> Current =>
         Status.Mirrors.Select(mirror => mirror with { NowMs = _time.GetUtcNow().ToUnixTimeMilliseconds() });
@@ -43,6 +48,9 @@ internal sealed class LinkMetrics : IDisposable
     public void Dispose() => _meter.Dispose();
 
     private Measurement<long> OfTask(long value) => new(value, new("link", _link), new("task", $"{_task}"));
+
+    private Measurement<long> BytesOf(LinkedTopic topic) =>
+        new(topic.CopiedBytes, new("link", _link), new("topic", topic.Name));
 
     // Each series exists from the start, so that an alert on it resolves.
     private IEnumerable<Measurement<long>> CountDifferences()

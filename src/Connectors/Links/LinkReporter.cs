@@ -74,6 +74,7 @@ internal sealed class LinkReporter(LinkState state, int lastingMs) : IAsyncDispo
             .OrderBy(problem => problem.Description, StringComparer.Ordinal).ToList();
         var topics = state.Topics.Values.Where(topic => topic.Partitions.Count > 0)
             .ToDictionary(topic => topic, topic => _ages.Mark(topic.Name, topic.Differences));
+        _metrics.Topics = [.. topics.Keys];
         WarnInConnect(problems);
 
         var topicId = await LinkReports.EnsureTopicAsync(state.Target, cancellation);

@@ -10,6 +10,7 @@ internal sealed class LinkedTopic(MirrorTopic target, LinkReport? earlier)
 {
     private volatile bool _isCopying;
     private string? _failure;
+    private long _copiedBytes;
 
     /// <summary>The source's end offsets in the last report, and when a report first had them.</summary>
     private (long[] Offsets, long SinceMs) _reportedEnds = ([], 0);
@@ -52,6 +53,9 @@ internal sealed class LinkedTopic(MirrorTopic target, LinkReport? earlier)
     /// <summary>The result of the last sync of the groups. The list is replaced as a whole.</summary>
     public IReadOnlyList<GroupFinding> GroupFindings { get; set; } = [];
 
+    /// <summary>The bytes of the batches that the mirror has acknowledged to this task.</summary>
+    public long CopiedBytes => Interlocked.Read(ref _copiedBytes);
+
     /// <summary>The differences that do not stop the copy.</summary>
     public IEnumerable<Difference> Differences => Warnings.Values.OrderBy(one => one.Description, StringComparer.Ordinal)
         .Concat(GroupFindings.Select(finding => finding.ToDifference()));
@@ -61,6 +65,9 @@ internal sealed class LinkedTopic(MirrorTopic target, LinkReport? earlier)
         ref _failure, $"{cause} To copy the topic again, delete it in the target.", null);
 
     public void OnFailureStored() => Volatile.Write(ref _failure, null);
+
+    /// <summary>The copiers of several source brokers can call this at once.</summary>
+    public void OnCopied(int bytes) => Interlocked.Add(ref _copiedBytes, bytes);
 
     public void GrowTo(int count)
     {

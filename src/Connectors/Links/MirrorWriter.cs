@@ -41,7 +41,7 @@ internal sealed class MirrorWriter(KafkaCluster target)
                 foreach (var result in topic.PartitionResponses)
                 {
                     if (pending.Remove((topic.TopicId, result.Index), out var partition))
-                        Complete(partition, copies[partition].Next, result);
+                        Complete(partition, copies[partition], result);
                 }
             }
         }
@@ -77,13 +77,14 @@ internal sealed class MirrorWriter(KafkaCluster target)
     }
 
     private static void Complete(
-        LinkedPartition partition, CopyPosition next, ProduceResponse.PartitionProduceResponse result)
+        LinkedPartition partition, FetchedCopy copy, ProduceResponse.PartitionProduceResponse result)
     {
         if (result.ErrorCode == ErrorCode.None)
         {
             partition.Problem = null;
-            partition.OnTargetEnd(next.TargetEnd);
-            partition.Position = next;
+            partition.Topic.OnCopied(copy.Bytes.Length);
+            partition.OnTargetEnd(copy.Next.TargetEnd);
+            partition.Position = copy.Next;
             return;
         }
         var reason = result.ErrorCode == ErrorCode.ClusterAuthorizationFailed

@@ -27,6 +27,25 @@ public sealed class LinkMetricsTests(CliFolder cli, ClusterPair clusters) : Link
         Assert.Contains($"kafka_connect_link_problems {Name} 0 0", Measure());
     }
 
+    [Fact]
+    public async Task The_copied_bytes_are_those_of_the_batches()
+    {
+        const int ValueBytes = 10_000;
+        const int MaxOverhead = 200;
+        await Source.CreateTopicAsync(Name);
+        await SendAsync(new string('a', ValueBytes));
+
+        await using var link = StartLink();
+
+        var prefix = $"kafka_connect_link_copied_bytes_total {Name} {Name} ";
+        await Eventually.AssertAsync(() =>
+        {
+            var line = Assert.Single(Measure(), line => line.StartsWith(prefix, StringComparison.Ordinal));
+            Assert.InRange(long.Parse(line[prefix.Length..]), ValueBytes, ValueBytes + MaxOverhead);
+            return Task.CompletedTask;
+        });
+    }
+
     /// <summary>A line for each series, with its name, the values of its labels, and its value.</summary>
     internal static List<string> Measure()
     {
