@@ -40,9 +40,9 @@ public sealed partial class ClusterLinkConnector : SourceConnector
         ConfigKey.List("topic.config.sync.include", "The topic configs that the link copies. The default is all. "
             + "Those that decide which records a topic keeps are copied unless they are excluded.");
 
-    internal static readonly ConfigKey<int> ConfigSyncMs = ConfigKey.Int32("topic.config.sync.ms",
-        "Confluent's interval for topic configs. The link copies them with each refresh, at least every ten seconds.",
-        5000, min: 1);
+    internal static readonly ConfigKey<long?> ConfigSyncMs = ConfigKey.OptionalInt64("topic.config.sync.ms",
+        "How often topic configs are copied. The default is each refresh, every one to ten seconds. A promotion, or a "
+        + "change of a config that decides which records a topic keeps, does not wait.", min: 1, max: int.MaxValue);
 
     internal static readonly ConfigKey<int> ReplicationFactor = ConfigKey.Int32("replication.factor",
         "The replication factor of new mirror topics. -1 is that of the source, limited to the number of brokers.",

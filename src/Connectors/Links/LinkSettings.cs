@@ -76,6 +76,9 @@ internal sealed class LinkSettings
     /// <summary>0 if the link reserves no schema ids.</summary>
     public int SchemaIdGap => Registries is null ? 0 : Config.Get(ClusterLinkConnector.SchemaIdGap);
 
+    /// <summary>Null if each refresh copies the topic configs.</summary>
+    public long? ConfigSyncMs => Config.Get(ClusterLinkConnector.ConfigSyncMs);
+
     public long NowMs => Context.Time.GetUtcNow().ToUnixTimeMilliseconds();
 
     public static ClientOptions SourceOptions(PluginContext context) =>

@@ -44,6 +44,9 @@ internal sealed class LinkedTopic(MirrorTopic target, LinkReport? earlier)
     /// <summary>Whether the source lists no topic of this name.</summary>
     public bool IsSourceMissing { get; set; }
 
+    /// <summary>When the configs are copied again, on the steady clock.</summary>
+    public long NextConfigSyncMs { get; set; } = long.MinValue;
+
     /// <summary>Set while nothing in this task keeps the topic from being promoted.</summary>
     public PromotionVote? Vote { get; set; }
 
@@ -57,8 +60,9 @@ internal sealed class LinkedTopic(MirrorTopic target, LinkReport? earlier)
     public long CopiedBytes => Interlocked.Read(ref _copiedBytes);
 
     /// <summary>The differences that do not stop the copy.</summary>
-    public IEnumerable<Difference> Differences => Warnings.Values.OrderBy(one => one.Description, StringComparer.Ordinal)
-        .Concat(GroupFindings.Select(finding => finding.ToDifference()));
+    public IEnumerable<Difference> Differences =>
+        Warnings.Values.OrderBy(one => one.Description, StringComparer.Ordinal)
+            .Concat(GroupFindings.Select(finding => finding.ToDifference()));
 
     /// <summary>Stops the topic, because its source no longer continues it. The first cause stays.</summary>
     public void Fail(string cause) => Interlocked.CompareExchange(

@@ -1,3 +1,4 @@
+using Platform.Client;
 using Platform.Client.Admin;
 using Platform.Operations.Copying;
 using Platform.Operations.Services;
@@ -9,6 +10,8 @@ internal sealed class MirrorSetup(LinkState state)
 {
     /// <summary>The changes that the target has rejected. Repeating them would delay each refresh.</summary>
     private readonly HashSet<(Uuid Topic, AlterConfig Change)> _rejected = [];
+
+    private long _refreshMs;
 
     private LinkSettings Settings => state.Settings;
 
@@ -70,6 +73,9 @@ internal sealed class MirrorSetup(LinkState state)
         return problems;
     }
 
+    /// <summary>Fixes the time, so that an update applies only what <see cref="IsOutdated"/> has seen.</summary>
+    public void OnRefreshStarted() => _refreshMs = Settings.Context.Time.SteadyMs();
+
     public bool IsOutdated(LinkedTopic topic) =>
         topic.Source!.Metadata.Partitions.Count > topic.Partitions.Count || ChangesOf(topic).Count > 0;
 
@@ -90,8 +96,11 @@ internal sealed class MirrorSetup(LinkState state)
                     ? $"Partitions cannot be added: {error.Message}"
                     : null);
             }
-            if (await SyncConfigsAsync(topic, cancellation))
-                ready.Add(topic);
+            if (!await SyncConfigsAsync(topic, cancellation))
+                continue;
+            ready.Add(topic);
+            if (AreConfigsDue(topic))
+                topic.NextConfigSyncMs = _refreshMs + (Settings.ConfigSyncMs ?? 0);
         }
         return ready;
     }
@@ -131,9 +140,17 @@ internal sealed class MirrorSetup(LinkState state)
             topic.Warnings[subject] = warning;
     }
 
-    private List<AlterConfig> ChangesOf(LinkedTopic topic) => LinkRules.ConfigChanges(topic.Source!, topic.Target)
-        .Where(change => Settings.IncludesConfig(change.Name))
-        .Where(change => !_rejected.Contains((topic.Target.Metadata.Id, change))).ToList();
+    private bool AreConfigsDue(LinkedTopic topic) => _refreshMs >= topic.NextConfigSyncMs || topic.Target.IsPromoting;
+
+    private List<AlterConfig> ChangesOf(LinkedTopic topic)
+    {
+        var changes = LinkRules.ConfigChanges(topic.Source!, topic.Target)
+            .Where(change => Settings.IncludesConfig(change.Name))
+            .Where(change => !_rejected.Contains((topic.Target.Metadata.Id, change))).ToList();
+        // An outdated retention would delete records. The other changes go with it, because it may depend on them.
+        var isUrgent = changes.Exists(change => InheritedConfigs.Names.Contains(change.Name));
+        return isUrgent || AreConfigsDue(topic) ? changes : [];
+    }
 
     private async Task<bool> SyncConfigsAsync(LinkedTopic topic, CancellationToken cancellation)
     {

@@ -23,7 +23,8 @@ internal sealed class SourcePace(LinkState state)
 
     public void OnRefreshed(int sourcePartitions)
     {
-        var intervalMs = Math.Min(sourcePartitions * MsPerPartition, MaxIntervalMs);
+        var maxMs = Math.Min(state.Settings.ConfigSyncMs ?? MaxIntervalMs, MaxIntervalMs);
+        var intervalMs = Math.Min(sourcePartitions * MsPerPartition, maxMs);
         _nextReadMs = state.Settings.Context.Time.SteadyMs() + intervalMs;
     }
 

@@ -27,6 +27,7 @@ internal sealed class TopicRefresh(LinkState state, Promotion promotion)
         if (!_pace.IsDue)
             return;
         _pace.OnRefreshStarted();
+        _setup.OnRefreshStarted();
         await CompareAsync(targets, cancellation);
         _pace.OnRefreshed(state.Source.Cluster.Metadata.Topics.Values.Sum(topic => topic.Partitions.Count));
     }
