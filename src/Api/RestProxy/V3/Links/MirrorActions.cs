@@ -11,13 +11,31 @@ namespace Platform.Api.RestProxy.V3.Links;
 /// <summary>Pauses, resumes, promotes and fails over mirror topics. These actions need no worker.</summary>
 internal static class MirrorActions
 {
+    private const string Reversal = "a link only reads from its source, and cannot make a topic there read-only. "
+        + "Stop the source's producers, and send :promote. Once the topics are STOPPED, create a link in the former "
+        + "source, with this cluster's bootstrap.servers, the names in topics, and reverse=true.";
+
+    private const string Restoration = "a link never removes records from a topic. Create a link in this cluster, with "
+        + "the other cluster's bootstrap.servers, the names in topics, and reverse=true. It reports each topic that "
+        + "has records which the other cluster lacks. Save those records and delete that topic, and the link copies it "
+        + "from the start.";
+
     public static void MapMirrorActions(this RouteGroupBuilder links)
     {
         Map(links, MirrorVerb.Pause, "Pause mirror topics");
         Map(links, MirrorVerb.Resume, "Resume paused mirror topics, retry failed ones, and cancel a pending promotion");
         Map(links, MirrorVerb.Promote, "Make mirror topics writable once their source is copied and idle");
         Map(links, MirrorVerb.Failover, "Make mirror topics writable at once, without the source");
+        MapUnsupported(links, "reverse-and-start-mirror", Reversal);
+        MapUnsupported(links, "reverse-and-pause-mirror", $"{Reversal} Then send :pause to that link.");
+        MapUnsupported(links, "truncate-and-restore", Restoration);
     }
+
+    // The OpenAPI document lists only the actions that work.
+    private static void MapUnsupported(RouteGroupBuilder group, string action, string explanation) => group
+        .MapPost($"/{{linkName}}/mirrors:{action}",
+            void () => throw ProblemException.Invalid($":{action} is not supported, because {explanation}"))
+        .ExcludeFromDescription();
 
     private static void Map(RouteGroupBuilder group, MirrorVerb verb, string summary) => group
         .MapPost($"/{{linkName}}/mirrors:{verb.ToString().ToLowerInvariant()}", async (
