@@ -43,8 +43,9 @@ internal sealed class AccessSync(LinkState state, LinkReporter reporter)
                 ClusterLinkConnector.SyncsAcls, SyncAclsAsync);
             state.Problems["logins"] =
                 await LoginCheck.FindMissingAsync(state.Settings, state.Source, state.Target, _wanted, cancellation);
-            await SyncAsync(DifferenceKind.Quota, "quotas", "DescribeConfigs in the source and AlterConfigs in the target",
-                ClusterLinkConnector.SyncsQuotas, SyncQuotasAsync);
+            await SyncAsync(DifferenceKind.Quota, "quotas",
+                "DescribeConfigs in the source and AlterConfigs in the target", ClusterLinkConnector.SyncsQuotas,
+                SyncQuotasAsync);
         }
         finally
         {

@@ -117,8 +117,8 @@ internal sealed class Exclusions(LinkSettings settings, AdminClient source, Admi
             var exporters = await ListExportersAsync(from, cancellation);
             if (exporters.Count > 0)
                 exporters.ExceptWith(await ListExportersAsync(to, cancellation));
-            Add(DifferenceKind.Exporter, "Schema exporters are not copied. After the switch, create these in the target",
-                exporters);
+            Add(DifferenceKind.Exporter,
+                "Schema exporters are not copied. After the switch, create these in the target", exporters);
         }
         catch (RegistryException error)
         {

@@ -82,7 +82,8 @@ internal sealed class KeySync(Config config, AdminClient cluster)
                 _copied.Add(key.Json.ToJsonString());
                 continue;
             }
-            result.AddConflict(Kind, key.KekName, $"The target cannot use the {key.Description}: {cause} {Alternative}");
+            result.AddConflict(Kind, key.KekName,
+                $"The target cannot use the {key.Description}: {cause} {Alternative}");
             if (key.IsKek)
                 absent.Add(key.KekName);
         }

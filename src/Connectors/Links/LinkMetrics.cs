@@ -29,7 +29,8 @@ internal sealed class LinkMetrics : IDisposable
         _meter.CreateObservableGauge(Prefix + "mirror_state", () => Current.Select(StateOf), unit: null,
             "1 for the current state of each mirror topic.", PrometheusExporter.Labels("link", "state", "topic"));
         _meter.CreateObservableGauge(Prefix + "problems", () => OfTask(Status.Differences.Count(one => one.IsLasting)),
-            unit: null, "Problems that have lasted for 30 seconds, such as schemas or queues that a failover would lack.",
+            unit: null,
+            "Problems that have lasted for 30 seconds, such as schemas or queues that a failover would lack.",
             PrometheusExporter.Labels("link", "task"));
         _meter.CreateObservableGauge(Prefix + "differences", CountDifferences, unit: null,
             "Differences between the source and the target, by kind. A healthy link has only expected ones.",

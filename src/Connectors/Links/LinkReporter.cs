@@ -15,7 +15,7 @@ internal sealed class LinkReporter(LinkState state, int lastingMs) : IAsyncDispo
 
     private readonly KafkaProducer _producer = LinkReports.CreateProducer(state.Settings.Target);
 
-    /// <summary>The digests of the ACLs and quotas, and the exclusions. They are written only when they change.</summary>
+    /// <summary>The exclusions and the digests of ACLs and quotas, which are written when they change.</summary>
     private readonly ConcurrentDictionary<string, LinkReport> _kept = new(
         state.EarlierReports.Where(one => one.Value.Copied is not null && state.Settings.Context.TaskId == 0));
 

@@ -105,8 +105,11 @@ internal sealed class ServiceSync(LinkState state) : IAsyncDisposable
                         ? ""
                         : $" To continue without it, remove it from the link's config {Subject}.";
                     var problem = $"The service {service.Name} is not copied: {error.Message.TrimEnd('.')}.{remedy}";
-                    problems.Add(
-                        new(DifferenceKind.Service, problem) { Resource = service.Name, Blocks = Blocks.FullPromotion });
+                    problems.Add(new(DifferenceKind.Service, problem)
+                    {
+                        Resource = service.Name,
+                        Blocks = Blocks.FullPromotion,
+                    });
                 }
             }
             return problems;

@@ -8,7 +8,7 @@ internal sealed record LinkStatus(string Name, IReadOnlyList<MirrorStatus> Mirro
     /// <summary>Whether a task has reported recently.</summary>
     public bool IsRunning { get; init; }
 
-    /// <summary>Everything but the lag that the target would lack after a failover. The expected ones come last.</summary>
+    /// <summary>Everything but the lag that a failover would lack. The expected ones come last.</summary>
     public List<Difference> Differences
     {
         get

@@ -64,7 +64,8 @@ public sealed class DifferenceTests(LinkSites sites) : IClassFixture<LinkSites>
             await admin.AlterGroupOffsetsAsync("billing", offsets).ThrowIfAnyFailed();
         }
 
-        await Eventually.AssertAsync(async () => Assert.Contains("bills: The group billing", await FindingAsync("bills")));
+        await Eventually.AssertAsync(
+            async () => Assert.Contains("bills: The group billing", await FindingAsync("bills")));
 
         Assert.Contains("group billing exact-promotion", (await DifferencesAsync("describe bills")).Select(CodeOf));
         Assert.Equal(1, (await RunAsync("promote bills --dry-run")).ExitCode);
@@ -73,7 +74,8 @@ public sealed class DifferenceTests(LinkSites sites) : IClassFixture<LinkSites>
 
     [Theory]
     [InlineData("released", """{"updatedMs":1,"warnings":["No schemas."]}""")]
-    [InlineData("later", """{"updatedMs":1,"differences":[{"kind":"new","description":"No schemas.","blocks":"new"}]}""")]
+    [InlineData("later",
+        """{"updatedMs":1,"differences":[{"kind":"new","description":"No schemas.","blocks":"new"}]}""")]
     public async Task The_report_of_a_worker_of_another_release_is_read(string link, string report)
     {
         await LinkReports.EnsureTopicAsync(sites.Target, default);

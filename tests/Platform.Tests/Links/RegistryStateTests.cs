@@ -65,6 +65,30 @@ public sealed class RegistryStateTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task An_exporter_of_the_source_is_a_difference_until_the_target_has_one_of_that_name()
+    {
+        const string Reported = "Schema exporters are not copied. After the switch, create these in the target: backup";
+        var describe = $"links describe move -b {_target.Servers}";
+        await CreateExporterAsync(_source, _target);
+        await using var link = new RunningLink("move", _source.Servers, _target.Client,
+            $"source.schema.registry.url={_source.RegistryUrl}", $"target.schema.registry.url={_target.RegistryUrl}");
+        await Eventually.AssertAsync(
+            async () => Assert.Contains(Reported, (await CliCluster.RunAsync(describe)).Output));
+
+        await CreateExporterAsync(_target, _source);
+
+        await Eventually.AssertAsync(
+            async () => Assert.DoesNotContain(Reported, await CliCluster.SucceedAsync(describe)));
+
+        static Task CreateExporterAsync(BackupCluster from, BackupCluster to) => SendAsync(from, "POST exporters", new
+        {
+            name = "backup",
+            subjects = new[] { "none" },
+            config = new Dictionary<string, string> { ["schema.registry.url"] = $"{to.RegistryUrl}" },
+        });
+    }
+
+    [Fact]
     public async Task A_key_that_the_target_has_of_its_own_stays_until_the_operator_deletes_it()
     {
         await CreateKeysAsync(_source);

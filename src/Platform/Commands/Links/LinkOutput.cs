@@ -19,8 +19,8 @@ internal static class LinkOutput
         }).ToList();
         if (output.IsJson)
         {
-            Output.Json(
-                new { Link = link.Name, Mirrors = rows, link.Problems, link.Differences, Services = link.ServiceNotes });
+            var services = link.ServiceNotes;
+            Output.Json(new { Link = link.Name, Mirrors = rows, link.Problems, link.Differences, services });
             return;
         }
         output.Rows(
