@@ -76,20 +76,20 @@ internal static class CutoverCommands
         var selectsAll = parsed.GetValue(LinksCommand.Topic) is not [_, ..] patterns || patterns.Contains("*");
         if (selectsAll && link.FullPromotionBlocker is { } blocker)
             throw new UnfinishedException(blocker);
+        var isInexact = parsed.GetValue(AllowInexactOffsets);
         if (parsed.GetValue(DryRun))
         {
-            FinishDryRun(selected, selectsAll, parsed.GetValue(AllowInexactOffsets));
+            FinishDryRun(selected, selectsAll, isInexact);
             return;
         }
         foreach (var problem in link.Reported.Where(difference => !difference.IsExpected))
             Output.Warning(problem.ToString());
         var links = new LinkAdmin(admin);
-        var request = MirrorTopic.PromotionRequest(parsed.GetValue(AllowInexactOffsets));
-        await links.RequestAsync(mirrors, request, cancellation);
+        await links.RequestAsync(mirrors, MirrorTopic.PromotionRequest(isInexact), cancellation);
         HashSet<string> topics = [.. mirrors.Select(mirror => mirror.Topic.Name)];
         try
         {
-            await WaitAsync(admin, parsed, topics, cancellation);
+            link = await WaitAsync(admin, parsed, link, topics, cancellation);
         }
         catch
         {
@@ -98,7 +98,11 @@ internal static class CutoverCommands
             await WarnOfStoppedAsync(admin, parsed, topics);
             throw;
         }
-        var promoted = await AwaitLastReportAsync(admin, parsed, topics, cancellation);
+        // A link that has stopped no longer compares the clusters, so its later reports omit what stayed behind.
+        var promoted = await AwaitLastReportAsync(admin, parsed, topics, cancellation) with
+        {
+            Reported = [.. link.Reported.Where(difference => !difference.Prevents(selectsAll, isInexact))],
+        };
         foreach (var note in (await links.AwaitImportAsync(link, cancellation)).ServiceNotes)
             await Console.Error.WriteLineAsync(Hosting.Printable.Line(note));
         // The other differences have been warnings.
@@ -137,8 +141,10 @@ internal static class CutoverCommands
                 string.Join(' ', link.Problems.Prepend($"the link {link.Name} has no mirror topics.")));
     }
 
-    private static async Task WaitAsync(
-        AdminClient admin, ParseResult parsed, HashSet<string> topics, CancellationToken cancellation)
+    /// <summary>Returns the last status from before the topics have stopped.</summary>
+    private static async Task<LinkStatus> WaitAsync(
+        AdminClient admin, ParseResult parsed, LinkStatus before, HashSet<string> topics,
+        CancellationToken cancellation)
     {
         var deadline = DateTimeOffset.UtcNow.AddSeconds(parsed.GetValue(TimeoutSeconds));
         var shown = new Dictionary<string, string?>();
@@ -148,7 +154,8 @@ internal static class CutoverCommands
             var mirrors = link.Mirrors.Where(mirror => topics.Contains(mirror.Topic.Name)).ToList();
             var waiting = mirrors.FindAll(mirror => !mirror.Topic.IsStopped);
             if (waiting.Count == 0)
-                return;
+                return before;
+            before = link;
             ThrowIfBlocked(
                 waiting.FindAll(one => one.State == MirrorState.Failed || one.Report?.IsSourceMissing == true));
             var news = waiting.Where(
