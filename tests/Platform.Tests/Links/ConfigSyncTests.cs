@@ -22,8 +22,8 @@ public sealed class ConfigSyncTests(CliFolder cli, ClusterPair clusters) : LinkT
         await UntilEqualAsync(Name + "later");
         Assert.Contains("segment.ms=70001", await Target.OwnConfigsAsync(Name));
 
-        await SetAsync("retention.ms", "-1");
-        await UntilCopiedAsync("retention.ms=-1");
+        await SetAsync("retention.ms", "700000000");
+        await UntilCopiedAsync("retention.ms=700000000");
 
         await SetAsync("segment.ms", "70003");
         Assert.Equal(0, (await RunAsync("promote")).ExitCode);
