@@ -112,7 +112,7 @@ public sealed class CutoverTests(CliFolder cli, ClusterPair clusters) : LinkTest
             {
                 await SendAsync("maybe");
                 return (await RunAsync("failover", "--dry-run")).Output.Contains(
-                    "not copied.", StringComparison.Ordinal);
+                    "may be missing. At least", StringComparison.Ordinal);
             });
         }
         var before = await Target.ValuesAsync(Name);
