@@ -10,6 +10,7 @@ internal sealed class LinkedTopic(MirrorTopic target, LinkReport? earlier)
 {
     private volatile bool _isCopying;
     private string? _failure;
+    private long _copiedBytes;
 
     /// <summary>The source's end offsets in the last report, and when a report first had them.</summary>
     private (long[] Offsets, long SinceMs) _reportedEnds = ([], 0);
@@ -43,20 +44,34 @@ internal sealed class LinkedTopic(MirrorTopic target, LinkReport? earlier)
     /// <summary>Whether the source lists no topic of this name.</summary>
     public bool IsSourceMissing { get; set; }
 
+    /// <summary>When the configs are copied again, on the steady clock.</summary>
+    public long NextConfigSyncMs { get; set; } = long.MinValue;
+
     /// <summary>Set while nothing in this task keeps the topic from being promoted.</summary>
     public PromotionVote? Vote { get; set; }
 
     /// <summary>By what they are about.</summary>
-    public ConcurrentDictionary<string, string> Warnings { get; } = new();
+    public ConcurrentDictionary<string, Difference> Warnings { get; } = new();
 
     /// <summary>The result of the last sync of the groups. The list is replaced as a whole.</summary>
     public IReadOnlyList<GroupFinding> GroupFindings { get; set; } = [];
+
+    /// <summary>The bytes of the batches that the mirror has acknowledged to this task.</summary>
+    public long CopiedBytes => Interlocked.Read(ref _copiedBytes);
+
+    /// <summary>The differences that do not stop the copy.</summary>
+    public IEnumerable<Difference> Differences =>
+        Warnings.Values.OrderBy(one => one.Description, StringComparer.Ordinal)
+            .Concat(GroupFindings.Select(finding => finding.ToDifference()));
 
     /// <summary>Stops the topic, because its source no longer continues it. The first cause stays.</summary>
     public void Fail(string cause) => Interlocked.CompareExchange(
         ref _failure, $"{cause} To copy the topic again, delete it in the target.", null);
 
     public void OnFailureStored() => Volatile.Write(ref _failure, null);
+
+    /// <summary>The copiers of several source brokers can call this at once.</summary>
+    public void OnCopied(int bytes) => Interlocked.Add(ref _copiedBytes, bytes);
 
     public void GrowTo(int count)
     {
@@ -91,13 +106,5 @@ internal sealed class LinkedTopic(MirrorTopic target, LinkReport? earlier)
             : Problem ?? Partitions.Select(partition => partition.Problem).FirstOrDefault(one => one is not null),
         IsSourceMissing = IsSourceMissing ? true : null,
         Promotion = Vote,
-        Warnings = ReportedWarnings(),
     };
-
-    private List<string>? ReportedWarnings()
-    {
-        var all = Warnings.Values.Order(StringComparer.Ordinal)
-            .Concat(GroupFindings.Select(finding => finding.Description)).Take(LinkState.MaxWarnings).ToList();
-        return all.Count == 0 ? null : all;
-    }
 }
