@@ -80,6 +80,8 @@ public sealed class ServiceMoveTests : IAsyncLifetime
         await _second.LinkToAsync(_first, "move");
         await UntilCopiedAsync(_second, "move");
         await UntilIdleAsync();
+        await Eventually.AssertAsync(async () =>
+            Assert.Equal(4, (await _second.Admin.ShareStartOffsetsAsync("work", default)).Single().Value.Offset));
         await _first.Process.KillAsync();
         _endpoint.Respond = _ => (200, "");
 
