@@ -42,7 +42,6 @@ internal sealed class RestoreRun(AdminClient admin, IBackupStore store, RestoreO
             await schemas.PrepareAsync(store, committed, cancellation);
         Warn(manifest, missing, retentions);
         WarnOfRepeatedTransactions(groups, plans);
-        WarnOfLinks(plans);
 
         var restored = plans.Select(plan =>
             new RestoredTopic(plan.Name, plan.Source.Name, plan.Scans.Count, plan.ReplicationFactor, plan.Source.Files().Sum(file => file.Bytes)));
@@ -132,19 +131,6 @@ internal sealed class RestoreRun(AdminClient admin, IBackupStore store, RestoreO
         {
             progress.Warn("a backup contains no API keys. Run 'platform api-keys create NAME' for: "
                 + string.Join(", ", owners));
-        }
-    }
-
-    // An import leaves links out, but Connect's own topic brings them back.
-    private void WarnOfLinks(List<TopicPlan> plans)
-    {
-        if (!plans.Exists(plan => plan.Kind == TopicKinds.ConnectConfigs))
-            return;
-        var links = plans.Select(plan => plan.Source.Configs.GetValueOrDefault(MirrorTopic.LinkConfig));
-        foreach (var link in links.Where(link => !string.IsNullOrEmpty(link)).Distinct())
-        {
-            progress.Warn($"the cluster link {link} cannot continue, because its mirror topics are restored as "
-                + $"ordinary topics. After the restore, run 'platform links delete {link}'");
         }
     }
 

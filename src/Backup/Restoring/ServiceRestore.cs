@@ -46,6 +46,7 @@ internal sealed class ServiceRestore(AdminClient admin, Manifest manifest, IBack
         }
         foreach (var plan in transient.Distinct().Where(plan => plan.Source.Files().Any()))
             progress.Warn($"topic {plan.Name} is not restored, because this cluster uses it. {CopyAdvice(plan)}");
+        WarnOfLinks(diverted);
         return [.. diverted.Except(transient)];
     }
 
@@ -109,6 +110,19 @@ internal sealed class ServiceRestore(AdminClient admin, Manifest manifest, IBack
         var used = inUse.FindAll(IsOfService);
         var topics = service.Progress is null || used.Count == 0 ? used : plans.FindAll(IsOfService);
         return topics.Exists(plan => plan.Kind == service.Definitions) ? topics : [];
+    }
+
+    // An import leaves links out, but Connect's own topic brings them back.
+    private void WarnOfLinks(List<TopicPlan> plans)
+    {
+        if (!plans.Exists(plan => plan.Kind == TopicKinds.ConnectConfigs))
+            return;
+        var links = plans.Select(plan => plan.Source.Configs.GetValueOrDefault(MirrorTopic.LinkConfig));
+        foreach (var link in links.Where(link => !string.IsNullOrEmpty(link)).Distinct())
+        {
+            progress.Warn($"the cluster link {link} cannot continue, because its mirror topics are restored as "
+                + $"ordinary topics. After the restore, run 'platform links delete {link}'");
+        }
     }
 
     private async Task<List<HandoverStatus>> AwaitImportsAsync(CancellationToken cancellation)

@@ -1,4 +1,5 @@
 using Platform.Client;
+using Platform.Client.Admin;
 using Platform.Operations.Copying;
 
 namespace Platform.Connectors.Links;
@@ -26,6 +27,7 @@ internal sealed class ExclusionLoop(LinkState state, LinkReporter reporter)
         {
             var exclusions = new Exclusions(state.Settings, state.Source, state.Target);
             found = await exclusions.FindAsync(state.SourceTopics, state.ScopeOf(state.SourceTopics), cancellation);
+            found.AddRange(await FindShortenedAsync(cancellation));
         }
         catch (KafkaException) when (_written is not null)
         {
@@ -38,6 +40,23 @@ internal sealed class ExclusionLoop(LinkState state, LinkReporter reporter)
         var report = new LinkReport(state.Settings.NowMs) { Differences = limited };
         await reporter.KeepAsync(LinkReports.Exclusions, report, cancellation);
         _written = limited;
+    }
+
+    // Brokers cannot reject DeleteRecords for a mirror topic, because the link uses it too. Retention can also remove
+    // a segment of the mirror before that of the source, so this raises no alert.
+    private async Task<IEnumerable<Difference>> FindShortenedAsync(CancellationToken cancellation)
+    {
+        var partitions = state.Mirrors.Where(mirror => !mirror.IsStopped).SelectMany(one => one.Partitions()).ToList();
+        // In this order, a start offset that follows the source is never ahead of it.
+        var starts = await state.Target.ListOffsetsAsync(partitions, OffsetSpec.Earliest, cancellation);
+        partitions.RemoveAll(partition => starts[partition].Offset <= 0);
+        var sourceStarts = await state.Source.ListOffsetsAsync(partitions, OffsetSpec.Earliest, cancellation);
+        var shortened = sourceStarts.Where(one => one.Value.Error == ErrorCode.None)
+            .Where(one => one.Value.Offset < starts[one.Key].Offset).Select(one => one.Key.Topic);
+        const string Statement = "The oldest records of these topics were deleted only in the target. "
+            + "To copy them again, delete the mirror topic";
+        return Difference.ForNames(DifferenceKind.Records, Statement, shortened)
+            .Select(difference => difference with { IsExpected = true });
     }
 
     private static IEnumerable<Difference> Limit(IGrouping<DifferenceKind, Difference> same)

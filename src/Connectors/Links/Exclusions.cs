@@ -20,7 +20,9 @@ internal sealed class Exclusions(LinkSettings settings, AdminClient source, Admi
     public async Task<List<Difference>> FindAsync(
         SourceTopics topics, AccessScope scope, CancellationToken cancellation)
     {
-        Add(DifferenceKind.Topic, "These topics are not selected", topics.Unselected);
+        var copiesKeys = settings.Registries is not null && settings.Config.Get(ClusterLinkConnector.SyncsKeys);
+        Add(DifferenceKind.Topic, "These topics are not selected",
+            topics.Unselected.Where(topic => !copiesKeys || topics.KindOf(topic) != TopicKinds.Keys));
         await CheckAsync(DifferenceKind.Group, "groups", "Describe on the groups",
             () => CheckGroupsAsync(topics, cancellation));
         await CheckAsync(DifferenceKind.Acl, "ACLs", "Describe on the cluster",
@@ -53,12 +55,26 @@ internal sealed class Exclusions(LinkSettings settings, AdminClient source, Admi
         if (await source.AclsAsync(cancellation) is not { Count: > 0 } acls)
             return;
         var copies = settings.Config.Get(ClusterLinkConnector.SyncsAcls) ? scope.CopiesOf(acls) : [];
-        var changed = acls.Except(copies).ToLookup(
+        // Two sites of Platform have the same ACLs for their services, which would hide those of applications.
+        var changed = acls.Except(copies).Except(await ReadTargetAclsAsync(cancellation)).ToLookup(
             acl => copies.Count > 0 && acl.ResourceType == AclResourceType.Topic && scope.CopiesOf([acl]).Count > 0,
             acl => acl.ToString());
         Add(DifferenceKind.Acl, "These ACLs match other topics of the target, so each mirror topic gets its own",
             changed[true]);
         Add(DifferenceKind.Acl, "These ACLs are not copied", changed[false]);
+    }
+
+    private async Task<IReadOnlyList<AclBinding>> ReadTargetAclsAsync(CancellationToken cancellation)
+    {
+        try
+        {
+            return await target.AclsAsync(cancellation) ?? [];
+        }
+        catch (KafkaException error) when (!error.IsRetriable)
+        {
+            // Without the target's list, any of the ACLs may be missing.
+            return [];
+        }
     }
 
     private async Task CheckQuotasAsync(CancellationToken cancellation)

@@ -35,9 +35,15 @@ internal sealed record GroupFinding(string? Group, string Description, string? R
         $"The group {group.Id} has copied offsets in the target that the source no longer has.",
         $"To reset the group as in the source, {DescribeDeletion(group, topic)}");
 
-    public static GroupFinding RunsInSource(string group, bool hasLag) => Expected(group,
-        $"The group {group} still has members in the source. Their later commits are not copied.",
-        hasLag ? "Stop them." : null);
+    public static GroupFinding RunsInSource(ListedGroup group, bool hasLag)
+    {
+        var remedy = group.IsShareGroup
+            ? "Stop them. A REST proxy leaves the group of a queue 30 seconds after the last receive."
+            : "Stop them.";
+        return Expected(group.Id,
+            $"The group {group.Id} still has members in the source. Their later commits are not copied.",
+            hasLag ? remedy : null);
+    }
 
     public static GroupFinding CommitsInSource(string group) => Expected(group,
         $"The group {group} has lag, and may still commit in the source.",

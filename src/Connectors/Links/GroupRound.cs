@@ -127,7 +127,7 @@ internal sealed class GroupRound(LinkState state, List<LinkedTopic> topics, Hash
         foreach (var id in assigned.Union(used.Keys))
         {
             var position = used.GetValueOrDefault(id, _partitions[id].SourceStart);
-            Note(id, GroupFinding.RunsInSource(group.Id, hasLag: position < ends[id]));
+            Note(id, GroupFinding.RunsInSource(group, hasLag: position < ends[id]));
         }
     }
 

@@ -71,6 +71,22 @@ public sealed class AccessTests(CliFolder cli, ClusterPair clusters) : LinkTestB
         await Eventually.AssertAsync(async () => Assert.Equal([Read(Name)], await AclsAsync()));
     }
 
+    [Fact]
+    public async Task An_acl_that_is_not_copied_is_reported_only_if_the_target_lacks_it()
+    {
+        var ofCluster = Read("kafka-cluster") with { ResourceType = AclResourceType.Cluster };
+        var missing = ofCluster with { Operation = AclOperation.Describe };
+        var present = ofCluster with { Operation = AclOperation.DescribeConfigs };
+        await Source.CreateTopicAsync(Name);
+        await Source.Admin.CreateAclsAsync([missing, present]);
+        await Target.Admin.CreateAclsAsync([present]);
+
+        await using var link = StartLink();
+
+        await UntilDescribedAsync($"{missing}");
+        Assert.DoesNotContain($"{present}", (await RunAsync("describe")).Output);
+    }
+
     private async Task UntilNextSyncAsync(string group)
     {
         var acl = Read(group) with { ResourceType = AclResourceType.Group };

@@ -58,6 +58,22 @@ public sealed class MirrorTests(CliFolder cli, ClusterPair clusters) : LinkTestB
     }
 
     [Fact]
+    public async Task Records_that_are_deleted_only_in_the_mirror_are_reported_and_can_be_copied_again()
+    {
+        await Source.CreateTopicAsync(Name);
+        await SendAsync("a", "b");
+        await using var link = StartLink();
+        await UntilEqualAsync();
+
+        await Target.Admin.DeleteRecordsAsync(new Dictionary<TopicPartition, long> { [Partition] = 1 });
+
+        await UntilDescribedAsync($"To copy them again, delete the mirror topic: {Name}");
+        await Target.Admin.DeleteTopicsAsync([Name]).ThrowIfAnyFailed();
+        await Eventually.TrueAsync(
+            async () => await Target.HasTopicAsync(Name) && await Target.ValuesAsync(Name) == "0:a 1:b");
+    }
+
+    [Fact]
     public async Task A_compacted_topic_is_copied_with_its_gaps()
     {
         await Source.CreateTopicAsync(Name, 1, "cleanup.policy=compact", "segment.ms=1", "min.cleanable.dirty.ratio=0");
