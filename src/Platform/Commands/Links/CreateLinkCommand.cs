@@ -7,6 +7,7 @@ using Platform.Connectors.Links;
 using Platform.Hosting;
 using Platform.Operations.Admin;
 using Platform.Operations.Copying;
+using Platform.Serialization.Registry;
 
 namespace Platform.Commands.Links;
 
@@ -70,7 +71,10 @@ internal static class CreateLinkCommand
         await ConnectorsCommand.RequireValidAsync(connect, config, "link", cancellation);
         if (parsed.GetValue(DryRun))
         {
-            await SurveyAsync(admin, name, config, output, cancellation);
+            // The operator's credentials take the place of the worker's, unless --set names the registry.
+            var isSet = KeyValues.ParseAll(parsed.GetValue(Set))
+                .Any(one => one.Key == LinkCreation.TargetRegistryConfig);
+            await SurveyAsync(admin, name, config, () => isSet ? null : RegistryOf(parsed), output, cancellation);
             return;
         }
         await connect.CreateAsync(new ConnectorDefinition(name, config, null), cancellation);
@@ -85,34 +89,61 @@ internal static class CreateLinkCommand
         var properties = parsed.GetValue(SourceConfig) is { } path ? ClientProperties.Load(path) : [];
         // Without providers of its own, the file's variables are those of the workers, which then store no secret.
         var resolved = ConfigProviders.AreDeclaredIn(properties) ? ConfigProviders.Resolve(properties) : properties;
+        var source = resolved.Where(property => !ConfigProviders.Covers(property.Key)).ToDictionary();
+        ShareWithRegistry(source, parsed.GetValue(SourceRegistry));
         var link = new LinkCreation(name, parsed.GetValue(Source)!)
         {
-            SourceProperties = resolved.Where(property => !ConfigProviders.Covers(property.Key)),
+            SourceProperties = source,
             SourceRegistry = parsed.GetValue(SourceRegistry),
             Topics = parsed.GetValue(LinksCommand.Topic) ?? [],
             Excluded = parsed.GetValue(Exclude) ?? [],
             IsReversed = parsed.GetValue(Reverse),
             Overrides = KeyValues.ParseAll(parsed.GetValue(Set)),
         };
-        return link.ToConfig(() =>
+        // The operator's own credentials for that registry must not end up in a connector.
+        return link.ToConfig(() => string.Join(',', RegistryOf(parsed).Urls.Select(RegistryHttp.WithoutCredentials)));
+    }
+
+    // As in every other command, the registry gets the brokers' CA and password unless it has its own.
+    private static void ShareWithRegistry(Dictionary<string, string> source, string? givenUrl)
+    {
+        const string UrlProperty = ClientProperties.RegistryPrefix + "url";
+        if ((givenUrl ?? source.GetValueOrDefault(UrlProperty)) is not { } url)
+            return;
+        source[UrlProperty] = url;
+        try
         {
-            // The operator's own credentials for that registry must not end up in a connector.
-            using var target = new Connection(parsed).OpenRegistry();
-            return string.Join(',', target.Options.Urls.Select(Serialization.Registry.RegistryHttp.WithoutCredentials));
-        });
+            var file = new ClientProperties(SourceConfig.Name, source);
+            foreach (var (name, value) in file.ForService(ClientProperties.RegistryPrefix, url))
+                source.TryAdd(name, value);
+        }
+        catch (FormatException)
+        {
+            // Only the workers can resolve these variables, so the registry needs its own configs.
+        }
+    }
+
+    private static SchemaRegistryOptions RegistryOf(ParseResult parsed)
+    {
+        using var target = new Connection(parsed).OpenRegistry();
+        return target.Options;
     }
 
     private static async Task SurveyAsync(
-        AdminClient target, string name, Dictionary<string, string> config, Output output,
-        CancellationToken cancellation)
+        AdminClient target, string name, Dictionary<string, string> config, Func<SchemaRegistryOptions?> registry,
+        Output output, CancellationToken cancellation)
     {
         LinkSettings settings;
         try
         {
             // The variables are meant for the workers' providers. Unresolved, they would be sent as passwords.
             var resolved = ConfigProviders.Resolve(config.Append(new("config.providers", "env,file,directory")));
-            settings = new LinkSettings(
-                new PluginContext(new Config(resolved)) { ConnectorName = name, Kafka = target.Cluster.Options });
+            settings = new LinkSettings(new PluginContext(new Config(resolved))
+            {
+                ConnectorName = name,
+                Kafka = target.Cluster.Options,
+                ReadRegistry = registry,
+            });
         }
         catch (FormatException error)
         {
@@ -139,12 +170,22 @@ internal static class CreateLinkCommand
             throw new CommandException(problem);
         var survey = new LinkSurvey(settings, source, target);
         await survey.RunAsync(cancellation);
-        var lines = survey.Omissions.Select(omission => $"  {omission.Kind}: {omission.Description}");
+        PrintSurvey(name, survey, output);
+    }
+
+    private static void PrintSurvey(string name, LinkSurvey survey, Output output)
+    {
+        // Version 0.3 has printed this kind in capitals.
+        static string KindOf(Difference difference) =>
+            difference.Kind == DifferenceKind.Acl ? "ACL" : StoredNames<DifferenceKind>.Of(difference.Kind);
+
+        var lines = survey.Differences.Select(difference => $"  {KindOf(difference)}: {difference}");
+        var omissions = survey.Differences.Select(one => new { Kind = KindOf(one), one.Description });
         var summary = $"the link would copy {Output.Count(survey.Topics.Count, "topic")}";
         output.Done(
-            survey.Omissions.Count == 0
+            survey.Differences.Count == 0
                 ? summary
                 : string.Join('\n', lines.Prepend($"{summary}, and would not carry over:")),
-            new { Link = name, survey.Topics, survey.Omissions });
+            new { Link = name, survey.Topics, omissions, survey.Differences });
     }
 }
