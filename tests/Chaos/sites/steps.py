@@ -33,7 +33,7 @@ class Steps:
         self._seed = seed
         self._numbers = random.Random(seed)
         self._checks = Checks(deployment, verdict)
-        # The link that has made the active site active. While it is set, the standby has the data of that moment.
+        # The link that has made the active site active, and still exists there.
         self._last_link: str | None = None
 
     def move(self) -> None:
@@ -86,6 +86,7 @@ class Steps:
         capture.repair_without_slot(self._checks)
         self._verify(guarantee)
         self._resume_stream_query()
+        self._last_link = "primary"
 
     def restore(self) -> None:
         deployment, site = self._deployment, self._deployment.site
@@ -111,6 +112,10 @@ class Steps:
         site.wait_until_ready()
         guarantee.report = manual.run(site, RUNBOOK.block(LOST_CLUSTER, 2), BACKUP=backup)
         Standby(site, deployment, self._verdict).create_credentials(guarantee.report)
+        if self._last_link:
+            is_named = manual.names(guarantee.report, self._last_link)
+            self._verdict.require(is_named, f"The restore did not name the link {self._last_link}.")
+            manual.run(site, f"platform links delete {self._last_link}")
         capture.repair_with_slot(self._checks)
         self._verify(guarantee)
 
