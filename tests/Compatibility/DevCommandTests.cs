@@ -36,7 +36,7 @@ public sealed class DevCommandTests
         var restore = await RunAsync(fresh, "backup", "restore", backup);
 
         Assert.True(restore.ExitCode == 0, restore.Errors);
-        Assert.Contains("topic _dashboard is not restored", restore.Errors);
+        Assert.Contains("only the settings in topic _dashboard are restored", restore.Errors);
         Assert.DoesNotContain("_dashboard-history", restore.Errors);
         Assert.Contains("orders", (await RunAsync(fresh, "topics", "list")).Output);
     }
