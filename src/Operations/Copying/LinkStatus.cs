@@ -111,6 +111,21 @@ internal sealed record LinkStatus(string Name, IReadOnlyList<MirrorStatus> Mirro
         }
     }
 
+    /// <summary>The link cannot name the new groups of a topic that it does not copy. Null without any.</summary>
+    private string? PossibleResets
+    {
+        get
+        {
+            var topics = Mirrors
+                .Where(one => one.State is MirrorState.Paused or MirrorState.Failed or MirrorState.LinkUnavailable)
+                .Select(mirror => mirror.Topic.Name).ToList();
+            if (topics.Count == 0)
+                return null;
+            return "A group starts at its auto.offset.reset if it first committed while these topics were not copied: "
+                + $"{Words.Names(topics)}.";
+        }
+    }
+
     /// <summary>The effects of the lag on a failover of all <see cref="Mirrors"/>, and then the differences.</summary>
     public List<Difference> FailoverDifferences()
     {
@@ -120,6 +135,8 @@ internal sealed record LinkStatus(string Name, IReadOnlyList<MirrorStatus> Mirro
             effects.Add(new(DifferenceKind.Schema, schemas));
         if (PossibleRepeats is { } repeats)
             effects.Add(new(DifferenceKind.Group, repeats));
+        if (PossibleResets is { } resets)
+            effects.Add(new(DifferenceKind.Group, resets));
         return [.. effects.Select(effect => effect with { IsExpected = true }), .. Differences];
     }
 

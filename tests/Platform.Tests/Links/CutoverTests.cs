@@ -139,6 +139,22 @@ public sealed class CutoverTests(CliFolder cli, ClusterPair clusters) : LinkTest
     }
 
     [Fact]
+    public async Task A_failover_of_a_paused_topic_says_that_its_new_groups_have_no_offsets()
+    {
+        await Source.CreateTopicAsync(Name);
+        await SendAsync("copied");
+        await using var link = StartLink();
+        await UntilEqualAsync();
+        var warning = $"if it first committed while these topics were not copied: {Name}";
+        Assert.DoesNotContain(warning, (await RunAsync("failover", "--dry-run")).Output);
+
+        await RunAsync("pause");
+
+        await Eventually.AssertAsync(
+            async () => Assert.Contains(warning, (await RunAsync("failover", "--dry-run")).Output));
+    }
+
+    [Fact]
     public async Task A_reversed_link_fails_a_topic_that_may_have_lost_a_tombstone_since_the_switch()
     {
         const int RetentionMs = 6000;
