@@ -46,9 +46,26 @@ internal sealed class BackupRun(AdminClient admin, IBackupStore store, BackupOpt
             throw new BackupException(
                 $"{manifest.DescribeMissing()}. No complete backup was deleted. Fix the cause, and repeat the command");
         }
-        if (!options.Scope.HasChosenTopics)
-            await new ClusterConfigs(admin, progress).RecordBackupAsync(manifest.Time, cancellation);
+        if (options.Scope.HasChosenTopics)
+            return manifest;
+        WarnOfCredentials(manifest);
+        await new ClusterConfigs(admin, progress).RecordBackupAsync(manifest.Time, cancellation);
         return manifest;
+    }
+
+    // Brokers reveal no credentials, and an operator must learn that while the cluster still exists.
+    private void WarnOfCredentials(Manifest manifest)
+    {
+        if (manifest.Users.Count > 0)
+        {
+            progress.Warn("a backup contains no passwords. After a restore, these users need theirs again: "
+                + string.Join(", ", manifest.Users));
+        }
+        if (manifest.ApiKeyOwners is { } owners)
+        {
+            progress.Warn("a backup contains no API keys. After a restore, these users need new ones: "
+                + string.Join(", ", owners));
+        }
     }
 
     private async Task<Manifest> CopyAsync(CancellationToken cancellation)

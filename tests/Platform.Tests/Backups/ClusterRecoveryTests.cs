@@ -59,7 +59,9 @@ public sealed class ClusterRecoveryTests(CliFolder cli) : IClassFixture<CliFolde
         using var stop = new CancellationTokenSource();
         var load = Task.WhenAll(Enumerable.Range(0, Producers).Select(producer => Task.Run(() => ProduceAsync(source, producer, stop.Token))));
         await CommittedMoreAsync(load);
-        await SucceedAsync($"backup create {_folder} -b {source.Servers}");
+        var first = await RunAsync($"backup create {_folder} -b {source.Servers}");
+        Assert.True(first.ExitCode == 0, first.Errors);
+        Assert.Contains("no passwords. After a restore, these users need theirs again: alice", first.Errors);
         await registry.RegisterAsync("orders-key", Schema("long"));
         await source.Admin.CreateAclsAsync(
             [new(AclResourceType.Group, "team-", AclPatternType.Prefixed, "User:bob", "*", AclOperation.Read, AclPermission.Deny)]);

@@ -180,7 +180,7 @@ public sealed class ServiceMoveTests : IAsyncLifetime
         await _second.LinksAsync("failover move");
         await _second.Admin.CreateApiKeyAsync("shop");
         using var folder = new TemporaryDirectory();
-        await _second.RunAsync($"backup create {folder.Path}");
+        Assert.Contains("these users need new ones: shop", await _second.RunAsync($"backup create {folder.Path}"));
         await using var restored = await DevSite.StartAsync();
 
         var output = await restored.RunAsync($"backup restore {folder.Path}");
