@@ -43,8 +43,7 @@ internal sealed class RestoreRun(AdminClient admin, IBackupStore store, RestoreO
         Warn(manifest, missing, retentions);
         WarnOfRepeatedTransactions(groups, plans);
 
-        var restored = plans.Select(plan =>
-            new RestoredTopic(plan.Name, plan.Source.Name, plan.Scans.Count, plan.ReplicationFactor, plan.Source.Files().Sum(file => file.Bytes)));
+        var restored = plans.Select(ResultOf);
         var result = new RestoreResult(manifest.Number, [.. restored], groups.Count, all.Exists(plan => plan.IsSchemas), acls.Count, quotas.Count, users);
         if (options.IsDryRun)
             return result;
@@ -55,6 +54,7 @@ internal sealed class RestoreRun(AdminClient admin, IBackupStore store, RestoreO
             var topics = new TopicRestore(admin, store, plans, progress);
             foreach (var plan in unused)
                 await topics.ClaimAsync(plan, cancellation);
+            await services.RestrictCopiesAsync(plans, cancellation);
             await topics.CreateAsync(missing, cancellation);
             // A running server must find the whole state of a query or a connector when it reads its definition.
             var definitions = plans.FindAll(plan => plan.Kind is { StartsWork: true });
@@ -73,6 +73,10 @@ internal sealed class RestoreRun(AdminClient admin, IBackupStore store, RestoreO
         }
         return result with { Services = await services.FinishAsync(cancellation) };
     }
+
+    private static RestoredTopic ResultOf(TopicPlan plan) => new(
+        plan.Name, plan.Source.Name, plan.Scans.Count, plan.ReplicationFactor,
+        plan.Source.Files().Sum(file => file.Bytes));
 
     private async Task<List<TopicPlan>> PlanAsync(
         Manifest manifest, TargetChecks checks, ServiceRestore services, CancellationToken cancellation)

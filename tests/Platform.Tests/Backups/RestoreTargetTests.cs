@@ -1,5 +1,9 @@
+using Microsoft.Extensions.Logging.Abstractions;
+using Platform.Client;
 using Platform.Client.Admin;
 using Platform.Client.Consuming;
+using Platform.Operations.Copying;
+using Platform.Operations.Services;
 using Platform.Protocol;
 using Platform.Tests.Cli;
 using static Platform.Tests.Backups.BackupCluster;
@@ -55,6 +59,48 @@ public sealed class RestoreTargetTests(CliFolder cli, ClusterPair clusters) : Ba
         Assert.Equal("0:statement", await Target.ValuesAsync(Commands));
         await Eventually.EqualAsync("", () => Target.OwnConfigsAsync(Commands));
         Assert.Contains($"these already exist: {Commands}", (await TryRestoreAsync($"--topic {Commands}")).Errors);
+    }
+
+    [Fact]
+    public async Task A_principal_that_may_not_read_the_topic_of_a_service_cannot_read_its_standby_copy()
+    {
+        const string Configs = "_connect-configs";
+        var address = $"127.0.0.1:{Ports.Free(1)[0]}";
+        await using var source = await StartAsync();
+        await using var target = await StartAsync(1,
+            $"listeners=PLAINTEXT://127.0.0.1:0,SASL_PLAINTEXT://{address},CONTROLLER://127.0.0.1:0",
+            "listener.security.protocol.map=PLAINTEXT:PLAINTEXT,SASL_PLAINTEXT:SASL_PLAINTEXT,CONTROLLER:PLAINTEXT",
+            "sasl.enabled.mechanisms=SCRAM-SHA-512");
+        foreach (var cluster in (BackupCluster[])[source, target])
+        {
+            await cluster.CreateTopicAsync(Configs);
+            await cluster.SendAsync(Record(Configs, 0, "a password", key: "connector-shop"));
+        }
+        await SucceedAsync($"backup create {Folder} -b {source.Servers}");
+        await target.Admin.SetScramPasswordAsync("analyst", "secret");
+        var allowed = new AclBinding(AclResourceType.Topic, "*", AclPatternType.Literal, "User:analyst", "*",
+            AclOperation.Read, AclPermission.Allow);
+        var denied = allowed with { ResourceName = Configs, Permission = AclPermission.Deny };
+        await target.Admin.CreateAclsAsync([allowed, denied]);
+        var security = ClientSecurity.FromSettings(new Dictionary<string, string>
+        {
+            ["security.protocol"] = "SASL_PLAINTEXT",
+            ["sasl.mechanism"] = "SCRAM-SHA-512",
+            ["sasl.username"] = "analyst",
+            ["sasl.password"] = "secret",
+        });
+        var analyst = new ClientOptions { BootstrapServers = address, Security = security };
+        Exception? denial = null;
+        using var stop = new CancellationTokenSource();
+        var watch = new HandoverWatch(LinkedService.Connectors, Configs, target.Admin, NullLogger.Instance)
+            .RunAsync(async (handover, _, token) => denial = await Xunit.Record.ExceptionAsync(
+                async () => await handover.Definitions.ReadAsync(analyst, token).CountAsync(token)), stop.Token);
+
+        await SucceedAsync($"backup restore {Folder} -b {target.Servers}");
+
+        await stop.CancelAsync();
+        await watch;
+        Assert.Equal(ErrorCode.TopicAuthorizationFailed, Assert.IsAssignableFrom<KafkaException>(denial).Code);
     }
 
     [Fact]
