@@ -1,6 +1,7 @@
 using System.Text;
 using Platform.Connect.Configuration;
 using Platform.Connect.Herding;
+using Platform.Connect.Plugins;
 using Platform.Connect.Storage;
 using Platform.Operations;
 using Platform.Operations.Admin;
@@ -35,12 +36,6 @@ internal sealed class ConnectorImport(Worker worker)
     private static bool IsLink(ConnectorEntry connector) => ((string[])[LinkCreation.ConnectorClass, "ClusterLink"])
         .Contains(connector.Properties.GetValueOrDefault(ConnectorKeys.Class.Name, "").Trim().Split('.')[^1]);
 
-    private static bool IsSink(ConnectorEntry connector) =>
-        connector.Properties.ContainsKey("topics") || connector.Properties.ContainsKey("topics.regex");
-
-    private static string[] TopicsOf(ConnectorEntry connector) => connector.Properties.GetValueOrDefault("topics", "")
-        .Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries);
-
     private static bool HasSameConfigs(ConnectorEntry left, ConnectorEntry right) =>
         left.Properties.ToHashSet().SetEquals(right.Properties);
 
@@ -71,6 +66,46 @@ internal sealed class ConnectorImport(Worker worker)
         return offsets;
     }
 
+    // A source connector can have the config topics too, as MirrorSourceConnector does.
+    private bool IsSink(ConnectorEntry connector)
+    {
+        var config = new Config(connector.Properties);
+        try
+        {
+            return ConnectorSetup.FindPlugin(worker.Context.Plugins, config).Kind == PluginKind.Sink;
+        }
+        catch (ConfigException)
+        {
+            // The plugin can be installed after the import.
+            return config.IsSet(SinkKeys.Topics) || config.IsSet(SinkKeys.TopicsPattern);
+        }
+    }
+
+    /// <summary>The topics that a sink would read in this cluster.</summary>
+    private async Task<IEnumerable<string>> InputsOfAsync(ConnectorEntry sink, CancellationToken cancellation)
+    {
+        var config = new Config(sink.Properties);
+        try
+        {
+            if (config.Get(SinkKeys.TopicsPattern) is not { } pattern)
+                return config.Get(SinkKeys.Topics);
+            var topics = await worker.Admin.ListTopicsAsync(false, cancellation);
+            return topics.Select(topic => topic.Name).Where(name => pattern.IsMatch(name));
+        }
+        catch (ConfigException)
+        {
+            // An invalid pattern fails the connector's tasks, and must not stop the import of the others.
+            return [];
+        }
+    }
+
+    // If a source connector's records stay those of this cluster, other offsets would repeat or skip some.
+    private bool NeedsOwnOffsets(ConnectorEntry existing, Handover handover)
+    {
+        var written = worker.Statuses.Current.TopicsOf(existing.Name);
+        return handover.Progress.Count == 0 || (written.Count > 0 && !written.Any(handover.Topics.ContainsKey));
+    }
+
     private async Task ReplayAsync(HandedCopy copy, Action<StateEntry, long> apply, CancellationToken cancellation)
     {
         await foreach (var record in copy.ReadAsync(Client, cancellation))
@@ -98,6 +133,9 @@ internal sealed class ConnectorImport(Worker worker)
             return $"The connector {name} is not stopped in this cluster, so it keeps its own offsets.";
         if (existing is not null && OwnOffsetTopicOf(existing) is { } topic)
             return $"The connector {name} keeps the offsets in its topic {topic}. Set them before you resume it.";
+        var isSink = IsSink(connector);
+        if (existing is not null && !isSink && NeedsOwnOffsets(existing, handover))
+            return $"The connector {name} keeps its own offsets, because its offsets or its topics were not copied.";
         if (await OffsetsOfAsync(connector, stores, cancellation) is not { } offsets)
             return $"The connector {name} was not moved, because several offset topics of the source have that name.";
 
@@ -108,15 +146,16 @@ internal sealed class ConnectorImport(Worker worker)
         var wasRunning = connector.Target == TargetState.Started;
         var mayStart = handover.StartsExternalWork(worker.Context.Time.GetUtcNow().ToUnixTimeMilliseconds());
         // Without its offsets, a source that starts at the end of its input would skip records.
-        var lacksOffsets = !IsSink(connector) && offsets.Values.All(static offset => offset is null);
+        var lacksOffsets = !isSink && offsets.Values.All(static offset => offset is null);
         // A topic that was not copied is missing, or is this cluster's own and has other records.
-        var otherTopics = TopicsOf(connector).Where(one => !handover.Topics.ContainsKey(one)).ToList();
+        var inputs = isSink ? await InputsOfAsync(connector, cancellation) : [];
+        var otherTopics = inputs.Where(one => !handover.Topics.ContainsKey(one)).ToList();
         var starts = wasRunning && mayStart && !lacksOffsets && otherTopics.Count == 0;
         var target = ConfigRecords.Target(name, starts ? TargetState.Started : TargetState.Stopped);
         await worker.WriteConfigAsync([target, ConfigRecords.Connector(name, connector.Properties)], cancellation);
 
         var repeats = "It can repeat the records after its last copied offsets.";
-        if (!IsSink(connector))
+        if (!isSink)
             repeats += " If its source has discarded those, as PostgreSQL does, it fails and says so.";
         var resume = $"Run 'platform connectors resume {name}'";
         if (starts)
