@@ -96,6 +96,11 @@ internal sealed class MirrorSetup(LinkState state)
                     ? $"Partitions cannot be added: {error.Message}"
                     : null);
             }
+            else
+            {
+                Warn(topic, "partitions", null);
+            }
+            ForgetResolvedRejections(topic);
             if (!await SyncConfigsAsync(topic, cancellation))
                 continue;
             ready.Add(topic);
@@ -138,6 +143,18 @@ internal sealed class MirrorSetup(LinkState state)
             topic.Warnings.TryRemove(subject, out _);
         else
             topic.Warnings[subject] = warning;
+    }
+
+    // A change in either cluster can remove the difference, and no later change of that config would clear it.
+    private void ForgetResolvedRejections(LinkedTopic topic)
+    {
+        var needed = LinkRules.ConfigChanges(topic.Source!, topic.Target);
+        var resolved = _rejected.Where(one => one.Topic == topic.Target.Metadata.Id && !needed.Contains(one.Change));
+        foreach (var rejection in resolved.ToList())
+        {
+            _rejected.Remove(rejection);
+            Warn(topic, rejection.Change.Name, null);
+        }
     }
 
     private bool AreConfigsDue(LinkedTopic topic) => _refreshMs >= topic.NextConfigSyncMs || topic.Target.IsPromoting;

@@ -51,6 +51,28 @@ public sealed class RemedyTests(CliFolder cli, ClusterPair clusters) : LinkTestB
     }
 
     [Fact]
+    public async Task A_rejected_config_is_reported_only_while_the_source_has_it()
+    {
+        const string Config = "max.compaction.lag.ms";
+        const string Rejected = $"The config {Config}=1000 is not copied";
+        await Source.CreateTopicAsync(Name);
+        await using var link = StartLink("topic.config.sync.exclude=min.compaction.lag.ms");
+        await UntilEqualAsync();
+        await SetAsync(Target, "min.compaction.lag.ms", "5000");
+        await SetAsync(Source, Config, "1000");
+        await UntilDescribedAsync(Rejected);
+
+        await Source.Admin.IncrementalAlterConfigsAsync(new Dictionary<ConfigResource, IReadOnlyList<AlterConfig>>
+        {
+            [ConfigResource.Topic(Name)] = [AlterConfig.Delete(Config)],
+        }).ThrowIfAnyFailed();
+
+        await Eventually.AssertAsync(async () => Assert.DoesNotContain(Rejected, (await RunAsync("describe")).Output));
+        await SetAsync(Source, Config, "1000");
+        await UntilDescribedAsync(Rejected);
+    }
+
+    [Fact]
     public async Task Another_link_copies_a_topic_that_appears_after_the_promotion()
     {
         var later = Name + "later";

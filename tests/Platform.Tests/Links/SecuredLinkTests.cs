@@ -146,6 +146,33 @@ public sealed class SecuredLinkTests(CliCluster cli, ClusterPair clusters, Secur
     }
 
     [Fact]
+    public async Task A_partition_that_the_link_could_not_add_blocks_nothing_once_it_exists()
+    {
+        await using var root = new AdminClient(ClientOf(RootLogin));
+        var alter = Allow(AclResourceType.Topic, Name, AclOperation.Alter).Single();
+        var login = await CreateUserAsync(root,
+        [
+            .. Allow(AclResourceType.Topic, Name, AclOperation.All),
+            alter with { Permission = AclPermission.Deny },
+            .. Allow(AclResourceType.Topic, LinkReports.Topic, AclOperation.All),
+            .. Allow(AclResourceType.Group, "*", AclOperation.Read),
+            .. Allow(AclResourceType.Cluster, "kafka-cluster", AclOperation.All),
+        ]);
+        Task<CommandResult> CheckAsync() => CliCluster.RunAsync(
+            $"links promote {Name} --dry-run -b {secured.BootstrapServers} --command-config", login);
+        await Source.CreateTopicAsync(Name);
+        await using var link = new RunningLink(Name, Source.Servers, ClientOf(login), $"topics={Name}");
+        await Eventually.EqualAsync(0, async () => (await CheckAsync()).ExitCode);
+        await Source.Admin.CreatePartitionsAsync([new NewPartitions(Name, 2)]).ThrowIfAnyFailed();
+        await Eventually.AssertAsync(
+            async () => Assert.Contains("Partitions cannot be added", (await CheckAsync()).Errors));
+
+        await root.CreatePartitionsAsync([new NewPartitions(Name, 2)]).ThrowIfAnyFailed();
+
+        await Eventually.EqualAsync(0, async () => (await CheckAsync()).ExitCode);
+    }
+
+    [Fact]
     public async Task With_iam_a_link_sends_a_signed_url_as_its_token_over_tls()
     {
         var authority = new TestAuthority();
