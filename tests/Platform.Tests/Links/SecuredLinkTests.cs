@@ -172,6 +172,26 @@ public sealed class SecuredLinkTests(CliCluster cli, ClusterPair clusters, Secur
         await Eventually.EqualAsync(0, async () => (await CheckAsync()).ExitCode);
     }
 
+    [Theory]
+    [InlineData("source.basic.auth.user.info=own:secret", "own:secret")]
+    [InlineData("source.schema.registry.url=http://own:secret@REGISTRY", "own:secret")]
+    [InlineData("source.schema.registry.max.retries=0", "shared")]
+    public async Task The_registry_gets_the_password_of_the_brokers_only_if_no_option_gives_it_its_own(
+        string config, string expected)
+    {
+        await using var root = new AdminClient(ClientOf(RootLogin));
+        var login = await CreateUserAsync(root, [.. Allow(AclResourceType.Topic, Name, AclOperation.Read)]);
+        using var registry = new RecordingServer { Respond = _ => (200, "[]") };
+
+        await CliCluster.SucceedAsync(
+            $"links create {Name} --source {secured.BootstrapServers} --source-schema-registry {registry.Url} "
+            + $"--set {config.Replace("REGISTRY", new Uri(registry.Url).Authority)} --dry-run --source-config", login);
+
+        var sent = registry.Accepted.Select(request => request.Headers["Authorization"]!["Basic ".Length..])
+            .Select(encoded => Encoding.UTF8.GetString(Convert.FromBase64String(encoded)));
+        Assert.Equal([expected == "shared" ? $"{Name}:{Password}" : expected], sent.Distinct());
+    }
+
     [Fact]
     public async Task With_iam_a_link_sends_a_signed_url_as_its_token_over_tls()
     {

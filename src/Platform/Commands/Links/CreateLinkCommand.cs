@@ -89,11 +89,9 @@ internal static class CreateLinkCommand
         var properties = parsed.GetValue(SourceConfig) is { } path ? ClientProperties.Load(path) : [];
         // Without providers of its own, the file's variables are those of the workers, which then store no secret.
         var resolved = ConfigProviders.AreDeclaredIn(properties) ? ConfigProviders.Resolve(properties) : properties;
-        var source = resolved.Where(property => !ConfigProviders.Covers(property.Key)).ToDictionary();
-        ShareWithRegistry(source, parsed.GetValue(SourceRegistry));
         var link = new LinkCreation(name, parsed.GetValue(Source)!)
         {
-            SourceProperties = source,
+            SourceProperties = resolved.Where(property => !ConfigProviders.Covers(property.Key)),
             SourceRegistry = parsed.GetValue(SourceRegistry),
             Topics = parsed.GetValue(LinksCommand.Topic) ?? [],
             Excluded = parsed.GetValue(Exclude) ?? [],
@@ -101,21 +99,30 @@ internal static class CreateLinkCommand
             Overrides = KeyValues.ParseAll(parsed.GetValue(Set)),
         };
         // The operator's own credentials for that registry must not end up in a connector.
-        return link.ToConfig(() => string.Join(',', RegistryOf(parsed).Urls.Select(RegistryHttp.WithoutCredentials)));
+        var config = link.ToConfig(
+            () => string.Join(',', RegistryOf(parsed).Urls.Select(RegistryHttp.WithoutCredentials)));
+        ShareWithRegistry(config);
+        return config;
     }
 
-    // As in every other command, the registry gets the brokers' CA and password unless it has its own.
-    private static void ShareWithRegistry(Dictionary<string, string> source, string? givenUrl)
+    // As in every other command, the registry gets the brokers' CA and password unless it has its own. Only the
+    // final configs show that, because --set can change its URL and its credentials.
+    private static void ShareWithRegistry(Dictionary<string, string> config)
     {
-        const string UrlProperty = ClientProperties.RegistryPrefix + "url";
-        if ((givenUrl ?? source.GetValueOrDefault(UrlProperty)) is not { } url)
+        if (!config.TryGetValue(LinkCreation.SourceRegistryConfig, out var url))
             return;
-        source[UrlProperty] = url;
+        var all = new Config(config);
+        var source = all.WithPrefix("source.cluster.").Values
+            .Where(one => PropertyGroups.Of(one.Key) == PropertyGroup.Security)
+            .Concat(all.WithPrefix("source.").Values.Where(one => PropertyGroups.Of(one.Key) == PropertyGroup.Registry))
+            .ToDictionary();
         try
         {
-            var file = new ClientProperties(SourceConfig.Name, source);
-            foreach (var (name, value) in file.ForService(ClientProperties.RegistryPrefix, url))
-                source.TryAdd(name, value);
+            var properties = new ClientProperties(SourceConfig.Name, source);
+            var shared = properties.ForService(ClientProperties.RegistryPrefix, url);
+            // The link's errors name the short form of the password's config, which conflicts with the long one.
+            foreach (var (name, value) in shared.Where(one => !source.ContainsKey(one.Key)))
+                config["source." + name.Replace("schema.registry.basic.", "basic.", StringComparison.Ordinal)] = value;
         }
         catch (FormatException)
         {
