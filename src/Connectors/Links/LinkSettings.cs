@@ -51,7 +51,9 @@ internal sealed class LinkSettings
         if (Config.Get(ClusterLinkConnector.TargetRegistry) is null)
             throw new ConfigException(
                 ClusterLinkConnector.TargetRegistry.Name, "Schemas need a registry in the target.");
-        Registries = (RegistryOptions("source."), TargetRegistryOptions());
+        var (from, to) = (RegistryOptions("source."), RegistryOptions("target."));
+        Registries = (from, WithAccessOfWorker(to));
+        ConfiguredRegistries = $"{from},{to}";
     }
 
     public PluginContext Context { get; }
@@ -66,6 +68,9 @@ internal sealed class LinkSettings
 
     /// <summary>Null if the link copies no schemas.</summary>
     public (SchemaRegistryOptions Source, SchemaRegistryOptions Target)? Registries { get; }
+
+    /// <summary>The registries' URLs without credentials. They are the same on every worker.</summary>
+    public string ConfiguredRegistries { get; } = "";
 
     public IReadOnlyList<LinkedService> Services { get; }
 
@@ -122,9 +127,8 @@ internal sealed class LinkSettings
     public bool IncludesGroup(string group) => !_excludedGroups.Any(pattern => Matches(pattern, group));
 
     // The worker's options include its URLs, so its credentials never reach a URL that a connector has chosen.
-    private SchemaRegistryOptions TargetRegistryOptions()
+    private SchemaRegistryOptions WithAccessOfWorker(SchemaRegistryOptions given)
     {
-        var given = RegistryOptions("target.");
         var hasOnlyUrl = Config.WithPrefix("target.").Values.Keys
             .Count(name => PropertyGroups.Of(name) == PropertyGroup.Registry) == 1;
         if (!hasOnlyUrl || given.Urls.Any(url => url.UserInfo.Length > 0) || Context.ReadRegistry() is not { } own)

@@ -21,9 +21,7 @@ internal sealed class SchemaLoop
     {
         _state = state;
         _schemas = schemas;
-        var (source, target) = state.Settings.Registries!.Value;
-        _registries = LinkRules.DigestOf(
-            string.Join(',', source.Urls.Concat(target.Urls).Select(RegistryHttp.WithoutCredentials)));
+        _registries = LinkRules.DigestOf(state.Settings.ConfiguredRegistries);
         var earlier = state.EarlierReports.GetValueOrDefault(LinkReports.TaskPrefix + state.Settings.Context.TaskId);
         if (Imports)
             state.SchemasCopiedMs = earlier?.SchemasCopiedMs ?? 0;

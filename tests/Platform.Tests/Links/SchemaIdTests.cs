@@ -162,6 +162,29 @@ public sealed class SchemaIdTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_task_that_moves_to_another_worker_does_not_wait_for_the_registries_again()
+    {
+        var (first, second) = ($"{_target.RegistryUrl}", $"http://localhost:{_target.RegistryUrl.Port}");
+        var config = new Config(("source.cluster.bootstrap.servers", _source.Servers),
+            ("source.schema.registry.url", $"{_source.RegistryUrl}"), ("target.schema.registry.url", first));
+        // Each worker of a site lists its nearest registry first.
+        LinkState OnWorker(string urls) =>
+            new(new(new(config) { Kafka = _target.Client, ReadRegistry = () => new(urls) })) { IsFollowing = true };
+        using var sync = Sync(_source, _target, "move");
+        await using var before = OnWorker($"{first},{second}");
+        await new SchemaLoop(before, sync).RunAsync(default);
+        await using var after = OnWorker($"{second},{first}");
+        after.EarlierReports = new Dictionary<string, LinkReport>
+        {
+            [LinkReports.TaskPrefix + 0] = new(1) { SeparateRegistries = before.SeparateRegistries },
+        };
+
+        _ = new SchemaLoop(after, sync);
+
+        Assert.Null(after.SchemaHold);
+    }
+
+    [Fact]
     public async Task A_later_collision_stops_the_records_of_every_task()
     {
         await _to.RegisterAsync(":.staging:own", Avro("string"));
