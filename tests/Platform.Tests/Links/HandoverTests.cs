@@ -215,6 +215,22 @@ public sealed class HandoverTests(CliFolder cli, ClusterPair clusters) : LinkTes
         Assert.False(handovers[0].Handover.IsConsistent([Name]));
     }
 
+    [Fact]
+    public async Task A_service_that_is_not_copied_fails_the_dry_run_for_the_last_topics()
+    {
+        await using var link = await StartConnectorLinkAsync();
+        await Source.Admin.DeleteTopicsAsync([TopicKinds.ConnectConfigs.DefaultName]).ThrowIfAnyFailed();
+        await UntilDescribedAsync("The service connectors is not copied");
+
+        Assert.Equal(0, (await RunAsync("promote", $"--topic {Name} --dry-run")).ExitCode);
+        Assert.Equal(0, (await RunAsync("promote", $"--topic {Name}")).ExitCode);
+
+        var last = $"--topic {Name}other";
+        var check = await RunAsync("promote", $"{last} --dry-run");
+        Assert.Equal(1, (await RunAsync("promote", $"{last} --timeout 8")).ExitCode);
+        Assert.Contains("would not finish. The service connectors is not copied", check.Errors);
+    }
+
     private static IEnumerable<int> OffsetsOf(List<JsonNode> messages) => messages.Select(one => (int)one["offset"]!);
 
     private async Task<LinkStatus> StatusAsync() =>

@@ -79,7 +79,9 @@ internal static class CutoverCommands
         var isInexact = parsed.GetValue(AllowInexactOffsets);
         if (parsed.GetValue(DryRun))
         {
-            FinishDryRun(selected, selectsAll, isInexact);
+            var all = await new LinkAdmin(admin).ListAsync(cancellation);
+            var isLast = all.Find(one => one.Name == link.Name)?.ReadOnlyMirrors().Count == mirrors.Count;
+            FinishDryRun(selected, selectsAll, isLast, isInexact);
             return;
         }
         foreach (var problem in link.Reported.Where(difference => !difference.IsExpected))
@@ -112,10 +114,12 @@ internal static class CutoverCommands
     }
 
     // A real promotion waits instead, because the link checks again, and the operator can remove the cause meanwhile.
-    private static void FinishDryRun(LinkStatus link, bool selectsAll, bool allowsInexactOffsets)
+    private static void FinishDryRun(LinkStatus link, bool selectsAll, bool isLast, bool allowsInexactOffsets)
     {
         Output.Warning("A dry run does not check whether producers or consumers still use the source.");
-        var blocker = link.Differences.Find(one => !one.IsExpected && one.Prevents(selectsAll, allowsInexactOffsets));
+        // Services move with the last topics, also if the command selects those by name.
+        var blocker = link.Differences.Find(one => !one.IsExpected
+            && one.Prevents(selectsAll || (isLast && one.Kind == DifferenceKind.Service), allowsInexactOffsets));
         if (blocker is not null)
             throw new UnfinishedException($"the promotion would not finish. {blocker}");
     }
