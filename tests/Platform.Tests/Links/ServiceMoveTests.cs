@@ -173,6 +173,20 @@ public sealed class ServiceMoveTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_restore_names_a_queue_that_does_not_follow_its_renamed_topic()
+    {
+        await StartQueueAsync();
+        using var folder = new TemporaryDirectory();
+        await _first.RunAsync($"backup create {folder.Path}");
+        await _second.CreateTopicsAsync("jobs");
+        await _second.QueueAsync("PUT own", new { topic_name = "jobs" });
+
+        var output = await _second.RunAsync($"backup restore {folder.Path} --rename jobs=old-jobs");
+
+        Assert.Contains("were not moved, because their topics were not copied under the same names: work.", output);
+    }
+
+    [Fact]
     public async Task A_restore_names_the_links_and_the_API_keys_that_cannot_continue()
     {
         await _second.LinkToAsync(_first, "move");

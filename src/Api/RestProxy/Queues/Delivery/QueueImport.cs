@@ -27,6 +27,9 @@ internal sealed class QueueImport(
     /// <summary>An item of the handover. No queue can have this name.</summary>
     private const string ReturningQueues = "returning queues";
 
+    /// <summary>Another such item.</summary>
+    private const string UnmovedQueues = "unmoved queues";
+
     private const string IncompleteCopy = "No queue was moved, because the copy lacks records or a newer release "
         + "wrote them. Create each queue with the offset earliest.";
 
@@ -43,6 +46,10 @@ internal sealed class QueueImport(
 
     private static (int Partition, long Offset) LocationOf(QueueMessage message) => (message.Partition, message.Offset);
 
+    private static string DescribeUnmoved(IEnumerable<QueueState> queues) =>
+        "These queues were not moved, because their topics were not copied under the same names: "
+        + $"{Words.Names(queues.Select(static queue => queue.Definition.Name).Order(StringComparer.Ordinal))}.";
+
     private async Task ImportAsync(Handover handover, ImportOnce once, CancellationToken cancellation)
     {
         var (source, archived) = await ReplayAsync(handover.Definitions, cancellation);
@@ -51,8 +58,11 @@ internal sealed class QueueImport(
             await once("", () => Task.FromResult<string?>(IncompleteCopy));
             return;
         }
-        var moved = source.Queues.Values.Where(queue => !queue.Definition.IsDeleting)
-            .Where(queue => handover.Topics.ContainsKey(queue.Definition.Topic)).ToList();
+        var byHasTopic = source.Queues.Values.Where(queue => !queue.Definition.IsDeleting)
+            .ToLookup(queue => handover.Topics.ContainsKey(queue.Definition.Topic));
+        if (byHasTopic.Contains(false))
+            await once(UnmovedQueues, () => Task.FromResult<string?>(DescribeUnmoved(byHasTopic[false])));
+        var moved = byHasTopic[true].ToList();
         if (moved.Count == 0)
             return;
         await log.OpenAsync(cancellation);
