@@ -53,25 +53,11 @@ internal sealed class ServiceRestore(AdminClient admin, Manifest manifest, IBack
     /// <summary>Denies each copy to the principals that this cluster denies the service's own topic.</summary>
     public async Task RestrictCopiesAsync(List<TopicPlan> plans, CancellationToken cancellation)
     {
-        var copies = plans.FindAll(plan => plan.Standby is not null);
+        var copies = plans.Select(plan => plan.Standby).OfType<StandbyTopic>().ToList();
         if (copies.Count == 0 || await admin.AclsAsync(cancellation) is not { } existing)
             return;
-        var denials = new HashSet<AclBinding>();
-        foreach (var plan in copies)
-        {
-            var ofTopic = new AclBindingFilter(AclResourceType.Topic, plan.Source.Name, AclPatternType.Match);
-            denials.UnionWith(existing.Where(ofTopic.Matches)
-                .Where(acl => acl.Permission == AclPermission.Deny)
-                .Where(acl => acl.Operation is AclOperation.Read or AclOperation.All)
-                .Select(acl => acl with
-                {
-                    ResourceName = plan.Name,
-                    PatternType = AclPatternType.Literal,
-                    Operation = AclOperation.Read,
-                }));
-        }
-        if (denials.Count > 0)
-            await admin.CreateAclsAsync([.. denials], cancellation);
+        if (copies.SelectMany(copy => copy.DenialsFor(existing)).ToList() is [_, ..] denials)
+            await admin.CreateAclsAsync(denials, cancellation);
     }
 
     /// <summary>A repeated restore writes the same ids, and only the first handover of an id counts.</summary>

@@ -31,8 +31,13 @@ internal sealed class AccessScope(
         var hasAnyPrincipal = principals.Contains($"User:{AclBinding.Wildcard}");
         var rest = acls.Where(acl => acl.ResourceType != AclResourceType.Topic && !GrantsAdministration(acl))
             .Where(acl => !_isShared || hasAnyPrincipal || principals.Contains(acl.Principal));
-        return [.. ofTopics, .. rest, .. acls.SelectMany(DenialsOfStandbys).Distinct()];
+        // A copied wildcard must not give a principal the secrets that the source denies it.
+        return [.. ofTopics, .. rest, .. Standbys.SelectMany(standby => DenialsOf(standby, acls))];
     }
+
+    /// <summary>The accounts of the target's services have their own ACLs for the copies.</summary>
+    public static IEnumerable<AclBinding> DenialsOf(StandbyTopic standby, IEnumerable<AclBinding> acls) => standby
+        .DenialsFor(acls).Where(acl => ServiceAccount.All.All(account => acl.Principal != $"User:{account.User}"));
 
     /// <summary>Whether an ACL applies to a topic that the target has of its own.</summary>
     public bool ReachesOtherTopic(AclBinding acl) =>
@@ -65,19 +70,6 @@ internal sealed class AccessScope(
             return index < 0 ? [] : [acl.ResourceName];
         return sorted.Skip(index < 0 ? ~index : index)
             .TakeWhile(topic => topic.StartsWith(acl.ResourceName, StringComparison.Ordinal));
-    }
-
-    // A copied wildcard must not give a principal the secrets that the source denies it. The accounts of the target's
-    // own services have their own ACLs for the copies.
-    private IEnumerable<AclBinding> DenialsOfStandbys(AclBinding acl)
-    {
-        var deniesReading = acl is { ResourceType: AclResourceType.Topic, Permission: AclPermission.Deny }
-            && acl.Operation is AclOperation.Read or AclOperation.All;
-        if (!deniesReading || ServiceAccount.All.Any(account => acl.Principal == $"User:{account.User}"))
-            return [];
-        var literal = acl with { PatternType = AclPatternType.Literal, Operation = AclOperation.Read };
-        return Standbys.Where(standby => Covered(acl, [standby.SourceTopic]).Any())
-            .Select(standby => literal with { ResourceName = standby.Name });
     }
 
     private IEnumerable<AclBinding> CopiesOfTopicAcl(AclBinding acl)

@@ -78,6 +78,8 @@ internal sealed class StandbyCopier(LinkState state) : IAsyncDisposable
     {
         var identity = MirrorTopic.IdentityOf(source, state.Source.Cluster.Metadata.ClusterId);
         var layout = standby.Layout(state.Target, source.Partitions.Count, identity);
+        if (!state.Standbys.Contains(standby))
+            await RestrictAsync(standby, cancellation);
         var target = await state.Target.Cluster.RetryAsync(async token =>
         {
             var found = await layout.CreateIfMissingAsync(token);
@@ -87,6 +89,21 @@ internal sealed class StandbyCopier(LinkState state) : IAsyncDisposable
         return target.Source == standby.SourceConfigFor(identity)
             ? target
             : throw Outdated(standby, "was created again, or belongs to another cluster");
+    }
+
+    /// <summary>Denies a new copy to the principals that the target denies its own topic of that name.</summary>
+    private async Task RestrictAsync(StandbyTopic standby, CancellationToken cancellation)
+    {
+        if (await state.Target.AclsAsync(cancellation) is not { } acls)
+            return;
+        // The link and the importing service have ACLs for the copies, which a denial would override.
+        var ofCopy = new AclBindingFilter(AclResourceType.Topic, standby.Name, AclPatternType.Match);
+        var allowed = acls.Where(ofCopy.Matches)
+            .Where(acl => acl is { Permission: AclPermission.Allow, ResourceName: not AclBinding.Wildcard })
+            .Select(acl => acl.Principal).ToHashSet();
+        var denials = AccessScope.DenialsOf(standby, acls).Where(acl => !allowed.Contains(acl.Principal)).ToList();
+        if (denials.Count > 0)
+            await state.Target.CreateAclsAsync(denials, cancellation);
     }
 
     private async Task<long> FindNextAsync(TopicPartition standby, long end, CancellationToken cancellation)

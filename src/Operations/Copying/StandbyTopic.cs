@@ -56,6 +56,21 @@ internal sealed record StandbyTopic(TopicKind Kind, string Link, string SourceTo
         };
     }
 
+    /// <summary>The copy has the same secrets as the service's topic, so it needs the same denials of Read.</summary>
+    public IEnumerable<AclBinding> DenialsFor(IEnumerable<AclBinding> acls)
+    {
+        var ofTopic = new AclBindingFilter(AclResourceType.Topic, SourceTopic, AclPatternType.Match);
+        return acls.Where(ofTopic.Matches)
+            .Where(acl => acl is { Permission: AclPermission.Deny, Operation: AclOperation.Read or AclOperation.All })
+            .Select(acl => acl with
+            {
+                ResourceName = Name,
+                PatternType = AclPatternType.Literal,
+                Operation = AclOperation.Read,
+            })
+            .Distinct();
+    }
+
     /// <summary>Describes the topic for its creation.</summary>
     public StateTopic Layout(AdminClient target, int partitions, string identity)
     {

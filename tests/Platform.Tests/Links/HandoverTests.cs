@@ -13,6 +13,7 @@ using Platform.Client.Admin;
 using Platform.Connectors.Links;
 using Platform.Operations.Copying;
 using Platform.Operations.Services;
+using Platform.Protocol;
 using Platform.Tests.Backups;
 using Platform.Tests.Cli;
 
@@ -44,6 +45,22 @@ public sealed class HandoverTests(CliFolder cli, ClusterPair clusters) : LinkTes
         Assert.Contains("continues with 2 unfinished messages", (await RunAsync("failover")).Output);
 
         Assert.Equal([0, 1], OffsetsOf(await target.ReceiveAsync(2)));
+    }
+
+    [Fact]
+    public async Task A_new_standby_copy_is_denied_to_those_who_may_not_read_the_targets_own_topic()
+    {
+        var denied = new AclBinding(AclResourceType.Topic, TopicKinds.ConnectConfigs.DefaultName,
+            AclPatternType.Literal, $"User:{Name}analyst", "*", AclOperation.Read, AclPermission.Deny);
+        var ofWorker = denied with { Principal = $"User:{Name}worker" };
+        var prefix = ofWorker with { ResourceName = "_standby.", PatternType = AclPatternType.Prefixed };
+        await Target.Admin.CreateAclsAsync([denied, ofWorker, prefix with { Permission = AclPermission.Allow }]);
+
+        await using var link = await StartConnectorLinkAsync();
+
+        var copy = new StandbyTopic(TopicKinds.ConnectConfigs, Name, denied.ResourceName).Name;
+        var acls = await Target.Admin.DescribeAclsAsync(new AclBindingFilter(AclResourceType.Topic, copy));
+        Assert.Equal([denied with { ResourceName = copy }], acls);
     }
 
     [Fact]
