@@ -16,6 +16,9 @@ internal sealed record GroupFinding(string? Group, string Description, string? R
         $"The link may see only {visibleGroups} of the source's groups. Any other group has no offsets in the target.",
         $"{GroupAccess.Advice}.");
 
+    public static GroupFinding NotSynced { get; } =
+        Expected(null, "The offsets of its groups have not been copied yet.", null);
+
     public static GroupFinding HasMoved(string group) => Expected(group,
         $"The group {group} has members in the target, so it keeps the offsets that it has committed there.", null);
 

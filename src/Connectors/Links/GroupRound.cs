@@ -31,6 +31,8 @@ internal sealed class GroupRound(LinkState state, List<LinkedTopic> topics, Hash
         // A share group without lag has processed only the records that existed before its lag was read.
         var ends = _partitions.Values.Where(one => one.TargetEnd >= 0)
             .ToDictionary(one => one.Id, one => one.TargetEnd);
+        foreach (var id in _partitions.Keys.Where(id => !ends.ContainsKey(id)))
+            Note(id, GroupFinding.NotSynced);
         var limit = new ParallelOptions { MaxDegreeOfParallelism = ConcurrentGroups, CancellationToken = cancellation };
         await Parallel.ForEachAsync(groups, limit, async (group, token) =>
         {

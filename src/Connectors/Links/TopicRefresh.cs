@@ -122,13 +122,21 @@ internal sealed class TopicRefresh(LinkState state, Promotion promotion)
         {
             var earlier = state.EarlierReports.GetValueOrDefault(target.Name);
             var isCurrent = earlier?.TopicId == target.Metadata.Id.ToString() && earlier.UpdatedMs >= target.CreatedMs;
-            var topic = state.Topics.GetOrAdd(target.Name, _ => new LinkedTopic(target, isCurrent ? earlier : null));
+            var topic = state.Topics.GetOrAdd(target.Name, _ => Adopt(target, isCurrent ? earlier : null));
             topic.Target = target;
             if (target.IsStopped || target.Error.Length > 0 || target.Request == MirrorTopic.PauseRequest)
                 topic.IsCopying = false;
             topic.GrowTo(target.Metadata.Partitions.Count);
         }
         return targets.ToDictionary(topic => topic.Name);
+    }
+
+    // Until the first round of the groups, an empty list of findings would claim that a failover loses no offsets.
+    private LinkedTopic Adopt(MirrorTopic target, LinkReport? earlier)
+    {
+        var isNew = earlier is null && !target.IsStopped;
+        var awaitsGroups = isNew && Settings.Config.Get(ClusterLinkConnector.SyncsOffsets);
+        return new(target, earlier) { GroupFindings = awaitsGroups ? [GroupFinding.NotSynced] : [] };
     }
 
     /// <summary>Returns whether the source is the topic that the mirror has copied so far.</summary>

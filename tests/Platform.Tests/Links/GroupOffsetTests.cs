@@ -59,6 +59,24 @@ public sealed class GroupOffsetTests(CliFolder cli, ClusterPair clusters) : Link
     }
 
     [Fact]
+    public async Task A_new_mirror_topic_is_reported_until_the_offsets_of_its_groups_are_copied()
+    {
+        const string Finding = "The offsets of its groups have not been copied yet.";
+        await Source.CreateTopicAsync($"{Name}first");
+        await using var link = StartLink("consumer.offset.sync.ms=3600000");
+        await UntilEqualAsync($"{Name}first");
+        await Source.CreateTopicAsync(Name);
+        await SendAsync("a");
+        await CommitAsync(Source, Name, 1);
+
+        await UntilDescribedAsync(Finding);
+
+        var promotion = await RunAsync("promote");
+        Assert.Equal(1, await CommittedAsync(Name));
+        Assert.DoesNotContain(Finding, promotion.Output + promotion.Errors);
+    }
+
+    [Fact]
     public async Task A_restarted_link_does_not_move_a_consumer_that_commits_in_the_target_without_being_a_member()
     {
         await Source.CreateTopicAsync(Name);
