@@ -130,6 +130,7 @@ public sealed class ServiceMoveTests : IAsyncLifetime
         await _second.QueueAsync("PUT work", new { topic_name = "own" });
         await _second.LinkToAsync(_first, "move", "--exclude dlq.work -s services=queues,connectors");
         await UntilCopiedAsync(_second, "move");
+        await Eventually.TrueAsync(async () => await _second.Admin.DescribeShareGroupAsync("pushed") is not null);
 
         var output = await _second.LinksAsync(command);
 
