@@ -48,6 +48,26 @@ public sealed class HandoverTests(CliFolder cli, ClusterPair clusters) : LinkTes
     }
 
     [Fact]
+    public async Task A_queue_whose_group_was_not_copied_delivers_all_jobs_after_the_advised_PUT()
+    {
+        await using var source = await StartQueueAsync("in flight");
+        await using var target = await Proxy.StartAsync(Target, Name);
+        await source.ReceiveAsync(1);
+        await SendAsync("new");
+        await using var link = StartQueueLink(configs: "consumer.offset.sync.enable=false");
+        await UntilEqualAsync();
+        await UntilCopiedAsync(new(TopicKinds.Queues, Name, TopicKinds.Queues.DefaultName));
+
+        Assert.Contains("because its share group was not copied. Repeat its PUT", (await RunAsync("failover")).Output);
+
+        await target.CallAsync("PUT ", new { topic_name = Name, offset = "earliest" });
+        var delivered = new SortedSet<int>();
+        while (delivered.Count < 2)
+            delivered.UnionWith(OffsetsOf(await target.ReceiveAsync(1)));
+        Assert.Equal([0, 1], delivered);
+    }
+
+    [Fact]
     public async Task A_new_standby_copy_is_denied_to_those_who_may_not_read_the_targets_own_topic()
     {
         var denied = new AclBinding(AclResourceType.Topic, TopicKinds.ConnectConfigs.DefaultName,

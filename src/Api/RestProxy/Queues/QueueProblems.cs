@@ -22,7 +22,8 @@ internal static class QueueProblems
         Conflict($"The queue '{queue}' is being deleted. Repeat the DELETE to finish that, or the PUT to keep it.");
 
     public static ProblemException GroupDeleted(string queue) => Conflict(
-        $"The share group of the queue '{queue}' was deleted. PUT the queue again, with offset earliest or latest.");
+        $"The share group of the queue '{queue}' was deleted, or a link or a backup has not copied it. "
+        + "PUT the queue again, with offset earliest or latest.");
 
     public static ProblemException HasWebhook(string queue) =>
         new(40921, $"The queue '{queue}' pushes its messages to a webhook. Delete the webhook to receive them.");

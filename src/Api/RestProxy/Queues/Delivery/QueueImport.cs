@@ -180,15 +180,42 @@ internal sealed class QueueImport(
         // The admitted messages have moved these offsets back.
         await log.ExecuteAsync(queue, define);
 
-        var note = $"The queue {queue.Name} continues with {Words.Count(source.Messages.Count, "unfinished message")}.";
-        // Only a promotion waits until the share group is as current as the copy of the queues.
-        if (handover.Topics[queue.Topic] != IdlePeriod.Always)
-            note += " It delivers the messages after its group's copied offsets again, even finished or delayed ones.";
+        var note = await DescribeProgressAsync(queue, source.Messages.Count, handover, cancellation);
         if (!handover.Topics.ContainsKey(queue.DeadLetters.Topic))
             note += $" The topic {queue.DeadLetters.Topic} was not copied. Repeat the queue's PUT to create it.";
         if (queue.Webhook is not null && await SetWebhookAsync(queue, image.Pusher, handover) is { } webhookNote)
             note += $" {webhookNote}";
         return note;
+    }
+
+    private async Task<string> DescribeProgressAsync(
+        QueueDefinition queue, int unfinished, Handover handover, CancellationToken cancellation)
+    {
+        var messages = Words.Count(unfinished, "unfinished message");
+        // Only the operator knows whether the queue has started at the earliest or the latest record.
+        if (await IsGroupMissingAsync(queue, cancellation))
+        {
+            return $"The queue {queue.Name} is stopped with {messages}, because its share group was not copied. "
+                + "Repeat its PUT with the offset earliest, which repeats the messages of its topic.";
+        }
+        var note = $"The queue {queue.Name} continues with {messages}.";
+        // Only a promotion waits until the share group is as current as the copy of the queues.
+        if (handover.Topics[queue.Topic] != IdlePeriod.Always)
+            note += " It delivers the messages after its group's copied offsets again, even finished or delayed ones.";
+        return note;
+    }
+
+    private async Task<bool> IsGroupMissingAsync(QueueDefinition queue, CancellationToken cancellation)
+    {
+        try
+        {
+            return await gateway.Admin.DescribeShareGroupAsync(queue.Name, cancellation) is null;
+        }
+        catch (KafkaException error) when (error.Code == ErrorCode.GroupAuthorizationFailed)
+        {
+            // The proxy needs no ACL for the groups of its callers. The first receive reports a missing one.
+            return false;
+        }
     }
 
     /// <summary>The offsets keep their meaning only as far as the link has copied the dead letters.</summary>
