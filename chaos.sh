@@ -30,12 +30,7 @@ fi
 if [ "${1:-}" = pipeline ] && [[ $* != *--graceful* ]] && [ -z "${CHAOS_PREVIOUS:-}" ]; then
   release=4902c4f
   export CHAOS_PREVIOUS=$PWD/artifacts/publish/$release/platform
-  if [ ! -x "$CHAOS_PREVIOUS" ]; then
-    source=$(mktemp -d)
-    git archive $release | tar -x -C "$source"
-    dotnet publish "$source/src/Platform" -c Release --use-current-runtime -o "${CHAOS_PREVIOUS%/*}" -v q
-    rm -rf "$source"
-  fi
+  tests/publish-commit.sh $release "${CHAOS_PREVIOUS%/*}"
 fi
 if ! unshare --net --mount --pid --fork --mount-proc true 2>/dev/null; then
   echo "no namespaces here: faults of the network and of mounted disks are skipped" >&2

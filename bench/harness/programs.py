@@ -5,7 +5,6 @@ import os
 import shutil
 import subprocess
 import sys
-import tempfile
 from pathlib import Path
 
 from harness.process import BenchmarkError, execute, flags
@@ -65,13 +64,7 @@ def binary_of(reference: str) -> Path:
             raise BenchmarkError(f"--against {reference} is neither a commit nor the path of a published `platform`.")
         return existing_binary(reference)
     directory = OUTPUT / found.stdout.strip()
-    if not directory.exists():
-        with tempfile.TemporaryDirectory() as source:
-            archive = subprocess.check_output([*git, "archive", directory.name])
-            subprocess.run(["tar", "-x", "-C", source], input=archive, check=True)
-            publish(Path(source), Path(source, "published/platform"))
-            OUTPUT.mkdir(parents=True, exist_ok=True)
-            shutil.move(Path(source, "published"), directory)
+    subprocess.run([ROOT / "tests/publish-commit.sh", directory.name, directory], stdout=sys.stderr, check=True)
     return directory / "platform"
 
 

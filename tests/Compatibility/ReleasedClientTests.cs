@@ -8,14 +8,9 @@ public sealed class ReleasedClientFixture : GeneratedClientFixture
     protected override async Task<TestCommand> SourceBinaryAsync()
     {
         var output = Repository.PathOf($"artifacts/publish/{Release}");
-        var binary = Path.Combine(output, "platform");
-        if (File.Exists(binary))
-            return new TestCommand(binary);
-        using var source = new TemporaryDirectory();
-        var publish = TestCommand.Bash($"git -C '{Repository.Root}' archive {Release} | tar -x "
-            + $"&& dotnet publish src/Platform -c Release --use-current-runtime -v q -o '{output}'");
-        await (publish with { WorkingDirectory = source.Path, Timeout = TimeSpan.FromMinutes(20) }).SucceedAsync();
-        return new TestCommand(binary);
+        var publish = new TestCommand(Repository.PathOf("tests/publish-commit.sh"), Release, output);
+        await (publish with { Timeout = TimeSpan.FromMinutes(20) }).SucceedAsync();
+        return new TestCommand(Path.Combine(output, "platform"));
     }
 }
 
