@@ -27,7 +27,6 @@ packages=(kcat python3-confluent-kafka python3-kafka python3-snappy python3-lz4 
   krb5-admin-server libsasl2-modules-gssapi-mit python3-gssapi)
 clients=(node encryption ksqldb)
 declare -A environments=()
-command -v npm >/dev/null || packages+=(nodejs npm)
 [ -z "${KAFKA_HOME:-}" ] || command -v javac >/dev/null || packages+=(default-jdk-headless)
 if [ -n "$extended" ]; then
   clients+=(generated)
@@ -66,6 +65,8 @@ elif [ ${#missing_packages[@]} -gt 0 ]; then
   [[ $answer = [yY]* ]] || fail "nothing was installed. To allow sudo without a prompt, run tests/setup.sh --yes."
   sudo tests/install-packages.sh "${missing_packages[@]}"
 fi
+node_version=$(node --version 2>/dev/null | grep -o '[0-9]*' | head -1) || true
+[ "${node_version:-0}" -ge 26 ] || fail "the test clients need Node.js 26 or later. Install it from https://nodejs.org."
 for client in "${missing_clients[@]}"; do
   (cd "$client" && npm ci --prefer-offline --no-audit --no-fund --loglevel=error)
 done

@@ -23,7 +23,7 @@ jobs:
           global-json-file: global.json
       - uses: actions/setup-node@v5
         with:
-          node-version: 20
+          node-version: 26
       - uses: mamba-org/setup-micromamba@v2
       # The packaging tests fetch from the checkout, which belongs to the runner's user and not to root.
       - run: git config --global safe.directory '*'

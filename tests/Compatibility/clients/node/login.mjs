@@ -1,5 +1,4 @@
 // Logs in with kafkajs and @platformatic/kafka in each way that a file describes. Prints what came of it as one line of JSON.
-import './node20.mjs'
 import { readFileSync } from 'node:fs'
 import kafkajs from 'kafkajs'
 import { Admin } from '@platformatic/kafka'

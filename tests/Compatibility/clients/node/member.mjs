@@ -1,5 +1,4 @@
 // A member of a group until standard input ends: node member.mjs kafkajs|platformatic BOOTSTRAP TOPIC GROUP. Prints each value that it is handed.
-import './node20.mjs'
 import kafkajs from 'kafkajs'
 import { Consumer, MessagesStreamModes, stringDeserializers } from '@platformatic/kafka'
 

@@ -1,5 +1,4 @@
 // Access rules by kafkajs (version 1 of the requests) and @platformatic/kafka (version 3). Prints one line of JSON.
-import './node20.mjs'
 import kafkajs from 'kafkajs'
 import { Admin } from '@platformatic/kafka'
 
