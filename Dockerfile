@@ -1,8 +1,8 @@
 # One image, one binary. A container's command or its variables select its role (docs/operations/container-image.md).
 # The SDK runs on the builder's architecture and compiles for the target: docker buildx build --platform linux/amd64,linux/arm64 .
-ARG SDK_IMAGE=mcr.microsoft.com/dotnet/sdk:10.0
+ARG SDK_IMAGE=mcr.microsoft.com/dotnet/sdk:11.0
 # A replacement must have the ASP.NET Core runtime and apt-get.
-ARG RUNTIME_IMAGE=mcr.microsoft.com/dotnet/aspnet:10.0
+ARG RUNTIME_IMAGE=mcr.microsoft.com/dotnet/aspnet:11.0
 
 FROM --platform=$BUILDPLATFORM $SDK_IMAGE AS build
 ARG TARGETARCH

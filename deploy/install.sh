@@ -13,9 +13,9 @@ fail() { echo "error: $1" >&2; exit "${2:-1}"; }
 usage() { fail "$1; use: install.sh SOURCE [--prefix DIR], where SOURCE is a package, a directory that contains one, or a git URL" 2; }
 
 need_dotnet() {
-  command -v dotnet >/dev/null || fail "the .NET 10 SDK is needed, but the dotnet command was not found: install it from \
-https://dotnet.microsoft.com/download/dotnet/10.0, or use the Debian package of Platform, which includes the runtime"
-  dotnet --list-sdks | grep -q '^1[0-9]\.' || fail "the .NET 10 SDK is needed; $(command -v dotnet) has: \
+  command -v dotnet >/dev/null || fail "the .NET 11 SDK is needed, but the dotnet command was not found: install it from \
+https://dotnet.microsoft.com/download/dotnet/11.0, or use the Debian package of Platform, which includes the runtime"
+  dotnet --list-sdks | grep -q '^1[1-9]\.' || fail "the .NET 11 SDK is needed; $(command -v dotnet) has: \
 $(dotnet --list-sdks | cut -d' ' -f1 | paste -sd' ' | grep . || echo 'no SDK, only runtimes')"
 }
 

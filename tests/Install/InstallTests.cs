@@ -51,7 +51,7 @@ public sealed class InstallTests : IDisposable
             <Project Sdk="Microsoft.NET.Sdk">
               <PropertyGroup>
                 <OutputType>Exe</OutputType>
-                <TargetFramework>net10.0</TargetFramework>
+                <TargetFramework>net11.0</TargetFramework>
                 <ImplicitUsings>enable</ImplicitUsings>
                 <UseAppHost>false</UseAppHost>
                 <RestoreSources>{packages};{Restored}</RestoreSources>
@@ -89,7 +89,7 @@ public sealed class InstallTests : IDisposable
         var output = await Shell.RunAsync("dotnet", "test", Path.Combine(_folder, "sample.csproj"));
 
         Assert.Matches(@"Failed:\s+0, Passed:\s+3,", output);
-        var compiled = Directory.GetFiles(Path.Combine(_folder, "bin", "Debug", "net10.0", "runtimes"), "Platform.*.dll", SearchOption.AllDirectories);
+        var compiled = Directory.GetFiles(Path.Combine(_folder, "bin", "Debug", "net11.0", "runtimes"), "Platform.*.dll", SearchOption.AllDirectories);
         Assert.Equal(["Api", "Api.Client", "Api.Common", "Broker", "Client", "Cluster", "Protocol", "Storage", "Testing.Host"],
             compiled.Select(file => Path.GetFileNameWithoutExtension(file)["Platform.".Length..]).Order(StringComparer.Ordinal));
         Assert.DoesNotContain(Directory.GetDirectories(Path.Combine(_folder, ".restored")).Select(Path.GetFileName),

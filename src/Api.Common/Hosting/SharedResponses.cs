@@ -14,7 +14,7 @@ internal static class SharedResponses
         // A schema's text is not a JSON string, although its media type is JSON. Generated clients must not parse it.
         if (metadata.OfType<UnparsedBody>().Any())
         {
-            foreach (var content in responses["200"].Content!.Values)
+            foreach (var content in responses["200"].Content!.Values.Cast<OpenApiMediaType>())
                 content.Schema = new OpenApiSchema { Type = JsonSchemaType.String, Format = "binary" };
         }
         var error = new OpenApiMediaType { Schema = new OpenApiSchemaReference(nameof(ErrorResponse), document) };
@@ -22,7 +22,11 @@ internal static class SharedResponses
         responses["default"] = new OpenApiResponse
         {
             Description = $"Any other error. A client that accepts {ProblemDetails.MediaType} gets all errors with the additional members of RFC 9457.",
-            Content = new Dictionary<string, OpenApiMediaType> { [mediaType] = error, [ProblemDetails.MediaType] = error },
+            Content = new Dictionary<string, IOpenApiMediaType>
+            {
+                [mediaType] = error,
+                [ProblemDetails.MediaType] = error,
+            },
         };
     }
 }

@@ -90,7 +90,7 @@ internal static class ApiDocumentation
             operation.RequestBody?.Content?.Remove(MediaTypes.OctetStream);
             // Only the router needs this type. The body of such a route is a string, or else any JSON value.
             if (operation.RequestBody?.Content?.Remove("*/*") == true)
-                operation.RequestBody.Content[MediaTypes.Json].Schema = new OpenApiSchema();
+                ((OpenApiMediaType)operation.RequestBody.Content[MediaTypes.Json]).Schema = new OpenApiSchema();
             QueryLists.Describe(operation, context.Description);
             SharedParameters.AddTo(operation, context.Description);
             OperationExamples.AddTo(operation, context.Description);

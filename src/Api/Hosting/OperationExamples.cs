@@ -9,8 +9,8 @@ internal static class OperationExamples
 {
     public static void AddTo(OpenApiOperation operation, ApiDescription endpoint)
     {
-        foreach (var (mediaType, content) in operation.RequestBody?.Content ?? new Dictionary<string, OpenApiMediaType>())
-            content.Example = RequestExamples.Of(operation.OperationId ?? "", mediaType);
+        foreach (var (mediaType, content) in operation.RequestBody?.Content?.ToList() ?? [])
+            ((OpenApiMediaType)content).Example = RequestExamples.Of(operation.OperationId ?? "", mediaType);
         foreach (var error in endpoint.ActionDescriptor.EndpointMetadata.OfType<ErrorExample>())
             Add(operation, error);
     }
@@ -22,7 +22,7 @@ internal static class OperationExamples
             operation.Responses?.Remove(status);
         if (operation.Responses?.TryGetValue(status, out var response) != true || response?.Content is null)
             return;
-        foreach (var content in response.Content.Values)
+        foreach (var content in response.Content.Values.Cast<OpenApiMediaType>())
             content.Example = JsonSerializer.SerializeToNode(error.Problem.ToResponse(), ErrorJson.Default.ErrorResponse);
     }
 }

@@ -201,6 +201,7 @@ public partial class LiveGrid<TItem>
         var named = _columns.Where(column => column.Title.Length > 0).ToList();
         var rows = _rows.All.Select(item => named.Select(column => column.By(item)));
         using var stream = new DotNetStreamReference(Csv.Write(rows.Prepend(named.Select(column => (object?)column.Title))));
-        await Browser.InvokeVoidAsync("platform.save", $"{Title.ToLowerInvariant().Replace(' ', '-')}.csv", "text/csv", stream);
+        var name = $"{Title.ToLowerInvariant().Replace(' ', '-')}.csv";
+        await Browser.TryInvokeVoidAsync("platform.save", name, "text/csv", stream);
     }
 }

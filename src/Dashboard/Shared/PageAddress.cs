@@ -17,15 +17,6 @@ internal sealed class PageAddress(NavigationManager navigation, IJSRuntime brows
     /// <param name="addsToHistory">True when the back button undoes it.</param>
     public void Set(Dictionary<string, object?> changes, bool addsToHistory = false) => _ = SendAsync(changes, addsToHistory);
 
-    private async Task SendAsync(Dictionary<string, object?> changes, bool addsToHistory)
-    {
-        try
-        {
-            await browser.InvokeVoidAsync("platform.setQuery", navigation.Uri, changes, addsToHistory);
-        }
-        catch (Exception gone) when (gone is JSDisconnectedException or OperationCanceledException)
-        {
-            // The browser is gone, and its address with it.
-        }
-    }
+    private Task SendAsync(Dictionary<string, object?> changes, bool addsToHistory) =>
+        browser.TryInvokeVoidAsync("platform.setQuery", navigation.Uri, changes, addsToHistory);
 }

@@ -18,15 +18,16 @@ public sealed class Pins(IJSRuntime browser)
     /// <summary>Reads what the browser keeps.</summary>
     public async Task LoadAsync()
     {
-        Take(await browser.InvokeAsync<string[]>("platform.pins"));
+        Take(await browser.TryInvokeAsync<string[]>("platform.pins"));
         if (_all.Count > 0)
             Loaded?.Invoke();
     }
 
     /// <summary>Pins something, or lets it go.</summary>
-    public async Task ToggleAsync(string kind, string name) => Take(await browser.InvokeAsync<string[]>("platform.togglePin", Key(kind, name)));
+    public async Task ToggleAsync(string kind, string name) =>
+        Take(await browser.TryInvokeAsync<string[]>("platform.togglePin", Key(kind, name)));
 
     private static string Key(string kind, string name) => $"{kind}/{name}";
 
-    private void Take(string[]? pins) => _all = new HashSet<string>(pins ?? [], StringComparer.Ordinal);
+    private void Take(string[]? pins) => _all = new HashSet<string>(pins ?? [.. _all], StringComparer.Ordinal);
 }

@@ -106,13 +106,14 @@ internal sealed class OpenApiContract
         var schema = _schemas.GetOrAdd((schemaText, isClosed), key => Compile(key.Schema, key.IsClosed));
         if (_valid.Contains((schema, body)))
             return [];
-        var value = JsonNode.Parse(body, documentOptions: new JsonDocumentOptions { MaxDepth = MaxDepth });
+        var value = JsonElement.Parse(body, new JsonDocumentOptions { MaxDepth = MaxDepth });
         if (schema.Evaluate(value, _flagOptions).IsValid)
         {
             _valid.Add((schema, body));
             return [];
         }
-        var errors = schema.Evaluate(value, Options(OutputFormat.List)).Details.Where(detail => detail.HasErrors)
+        var errors = schema.Evaluate(value, Options(OutputFormat.List)).Details!
+            .Where(detail => detail.Errors is { Count: > 0 })
             .Where(detail => !detail.EvaluationPath.ToString().EndsWith("/oneOf/0", StringComparison.Ordinal))
             .Select(detail => $"{detail.InstanceLocation} {string.Join(", ", detail.Errors!.Values)}");
         return [string.Join("; ", errors.Take(5))];
@@ -138,7 +139,8 @@ internal sealed class OpenApiContract
             }
         }
         schema["$defs"] = definitions;
-        return JsonSchema.FromText(schema.ToJsonString());
+        var options = new BuildOptions { Dialect = Dialect.Draft202012, SchemaRegistry = new() };
+        return JsonSchema.FromText(schema.ToJsonString(), options);
     }
 
     private sealed class UncheckedApi : ApiFixture

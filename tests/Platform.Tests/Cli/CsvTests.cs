@@ -111,6 +111,10 @@ public sealed class CsvTests
         Assert.Equal("""={"name":"a, b"}""", await ReadAsync("name\na, b\n", new() { Delimiter = ';' }));
     }
 
+    [Fact]
+    public async Task The_delimiter_can_be_any_character() => Assert.Equal(
+        """={"a":"x§y","b":"\u001F"}""", await ReadAsync("a§b\n\"x§y\"§\u001f\n", new() { Delimiter = '§' }));
+
     [Theory]
     [InlineData("id;unit_price\na;1,234\n", "line 2, column 'unit_price': \"1,234\" may have a decimal or a thousands separator")]
     [InlineData("id;unit_price\na;1.234\n", "line 2, column 'unit_price': \"1.234\" may have a decimal or a thousands separator")]

@@ -93,7 +93,7 @@ public sealed partial class ConnectorEditor
         if (!_needsFocus)
             return;
         _needsFocus = false;
-        await Browser.InvokeVoidAsync("platform.refocus", _element);
+        await Browser.TryInvokeVoidAsync("platform.refocus", _element);
     }
 
     /// <summary>Reads what the user has entered, and continues with it.</summary>

@@ -50,12 +50,12 @@ internal sealed class CsvText(Stream input, CancellationToken cancellation) : Te
             _invalidLines.Dequeue();
     }
 
-    public override async Task<int> ReadAsync(char[] buffer, int index, int count)
+    public override async ValueTask<int> ReadAsync(Memory<char> buffer, CancellationToken cancellationToken)
     {
         if (_rest.IsEmpty)
             _rest = (_sample.TryDequeue(out var line) ? line : await NextLineAsync()).AsMemory();
-        var length = Math.Min(count, _rest.Length);
-        _rest[..length].CopyTo(buffer.AsMemory(index));
+        var length = Math.Min(buffer.Length, _rest.Length);
+        _rest[..length].CopyTo(buffer);
         _rest = _rest[length..];
         return length;
     }
