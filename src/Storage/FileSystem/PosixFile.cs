@@ -22,7 +22,7 @@ internal sealed class PosixFile(string path, SafeFileHandle handle, RunningFlush
         }
     }
 
-    // The handle is opened as asynchronous because Socket.SendPacketsAsync, which users of the library may call, accepts no other stream.
+    // The handle is opened as asynchronous, because Socket.SendPacketsAsync on Windows accepts no other stream.
     public FileStream? SendStream
     {
         get

@@ -1,3 +1,4 @@
+using System.Net.Sockets;
 using Platform.Storage.FileSystem;
 
 namespace Platform.Storage.Tests.FileSystem;
@@ -111,7 +112,7 @@ public sealed class PosixFileSystemTests : IDisposable
         var stream = file.SendStream!;
         file.Write([4], 3);
 
-        Assert.True(stream.IsAsync);
+        Assert.Same(stream, new SendPacketsElement(stream).FileStream);
         Assert.Equal(4, RandomAccess.GetLength(stream.SafeFileHandle));
         Assert.Same(stream, file.SendStream);
     }
