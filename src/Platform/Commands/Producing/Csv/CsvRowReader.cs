@@ -37,6 +37,7 @@ internal sealed class CsvRowReader
         var options = new CsvReaderOptions
         {
             Separator = isAscii ? delimiter : UnitSeparator,
+            DetectSeparatorHint = false,
             HasHeader = false,
             SkipEmptyLines = false,
             TrimWhitespace = _trims,
