@@ -131,7 +131,8 @@ public sealed class PlatformTestHost : IAsyncDisposable
         if (_api is not null)
         {
             using var limit = new CancellationTokenSource(StopTimeout);
-            await _api.StopAsync(limit.Token);
+            // The host rethrows the logged error of a background service, and the broker must stop anyway.
+            await Client.Background.WhenEnded(_api.StopAsync(limit.Token));
             await _api.DisposeAsync();
         }
         if (_broker is not null)

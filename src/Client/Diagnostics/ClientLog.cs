@@ -56,4 +56,7 @@ internal sealed partial class ClientLog(ILoggerFactory factory)
 
     [LoggerMessage(34, LogLevel.Warning, "A poll of group {GroupId} failed and will be retried")]
     public partial void PollFailed(Exception error, string? groupId);
+
+    [LoggerMessage(35, LogLevel.Critical, "The consumer of group {GroupId} failed, and stops the host")]
+    public partial void StoppingHost(Exception error, string? groupId);
 }

@@ -13,9 +13,10 @@ namespace Platform.Client.Hosting;
 /// <param name="deadLetterOptions">The options of the dead-letter producer, if the policy needs one.</param>
 /// <param name="processor">Deserializes and handles a record.</param>
 /// <param name="status">Receives the state for the health check.</param>
+/// <param name="lifetime">Stops the host after a failure. Null if the service runs without a host.</param>
 internal sealed class HostedConsumer<TKey, TValue>(
     ConsumerOptions options, HostedConsumerOptions hosted, ProducerOptions? deadLetterOptions,
-    RecordProcessor<TKey, TValue> processor, ConsumerStatus status)
+    RecordProcessor<TKey, TValue> processor, ConsumerStatus status, IHostApplicationLifetime? lifetime)
     : BackgroundService
 {
     /// <summary>Time to commit and leave the group after the host's shutdown timeout has cancelled the handler.</summary>
@@ -47,9 +48,12 @@ internal sealed class HostedConsumer<TKey, TValue>(
         catch (Exception error) when (!stoppingToken.IsCancellationRequested)
         {
             status.OnStopped(error);
-            // The host logs the error and stops, but would exit with 0. A supervisor would then not restart it.
             Environment.ExitCode = 1;
-            throw;
+            if (lifetime is null)
+                throw;
+            // The host's RunAsync would rethrow the error, and the process would abort instead of exiting with 1.
+            options.Logger?.StoppingHost(error, options.GroupId);
+            lifetime.StopApplication();
         }
     }
 

@@ -103,7 +103,8 @@ public sealed class KafkaBuilder
             hosted,
             deadLetters is null ? null : WithLogging(deadLetters, services),
             new RecordProcessor<TKey, TValue>(services, typeof(THandler), options),
-            status));
+            status,
+            services.GetService<IHostApplicationLifetime>()));
         return this;
     }
 

@@ -139,12 +139,14 @@ public static class DashboardHost
     /// <exception cref="IOException">A part of it has failed, so that it serves no longer.</exception>
     public static async Task UntilStoppedAsync(WebApplication app, CancellationToken cancellation)
     {
-        await app.WaitForShutdownAsync(cancellation);
+        var shutdown = app.WaitForShutdownAsync(cancellation);
+        await Background.WhenEnded(shutdown);
         var failure = app.Services.GetRequiredService<OtherClusters>().Apps.Prepend(app)
             .SelectMany(one => one.Services.GetServices<IHostedService>()).OfType<BackgroundService>()
             .Select(service => service.ExecuteTask?.Exception?.InnerException).FirstOrDefault(error => error is not null);
         if (failure is not null)
             throw new IOException($"The dashboard stopped because a background service failed: {failure.Message}", failure);
+        await shutdown;
     }
 
     /// <summary>Where a started dashboard listens, such as <c>http://127.0.0.1:8080</c>.</summary>

@@ -45,7 +45,8 @@ internal sealed class WebApplications(PrometheusExporter metrics)
         if (app is null)
             return;
         using var limit = new CancellationTokenSource(StopTimeout);
-        await app.StopAsync(limit.Token);
+        // The host rethrows the logged error of a background service, which must not prevent the broker's shutdown.
+        await Client.Background.WhenEnded(app.StopAsync(limit.Token));
         await app.DisposeAsync();
     }
 }
