@@ -137,7 +137,7 @@ internal sealed class ShareMember(TestCluster cluster, string group, string topi
 
     private Task<int> FindCoordinatorAsync() => Eventually.MatchAsync(async () =>
     {
-        using var any = await ConnectAsync(cluster.Running.Keys.First());
+        using var any = await ConnectAsync(cluster.Running.Keys.Min());
         var found = (await any.SendAsync(new FindCoordinatorRequest { CoordinatorKeys = [group] })).Coordinators[0];
         return found.ErrorCode == ErrorCode.None ? found.NodeId : -1;
     }, cluster.Running.ContainsKey, $"a coordinator of {group}");
