@@ -1,5 +1,6 @@
 using Amazon;
 using Amazon.Runtime;
+using Amazon.Runtime.Internal;
 using Amazon.S3;
 
 namespace Platform.S3;
@@ -26,7 +27,7 @@ internal static class S3Client
             ResponseChecksumValidation = ResponseChecksumValidation.WHEN_REQUIRED,
         };
         Locate(config, endpoint, region);
-        return new AmazonS3Client(credentials, config);
+        return new CompatibleClient(credentials, config);
     }
 
     public static void Locate(ClientConfig config, Uri? endpoint, string? region)
@@ -49,4 +50,24 @@ internal static class S3Client
             (_, null) => new BasicAWSCredentials(accessKeyId, secretKey),
             _ => new SessionAWSCredentials(accessKeyId, secretKey, sessionToken),
         };
+
+    private sealed class CompatibleClient(AWSCredentials credentials, AmazonS3Config config)
+        : AmazonS3Client(credentials, config)
+    {
+        protected override void CustomizeRuntimePipeline(RuntimePipeline pipeline)
+        {
+            base.CustomizeRuntimePipeline(pipeline);
+            pipeline.AddHandlerAfter<Marshaller>(new OperationIdRemover());
+        }
+    }
+
+    /// <summary>The SDK adds x-id to some URLs. S3 does not need it, and a compatible store may not know it.</summary>
+    private sealed class OperationIdRemover : PipelineHandler
+    {
+        public override Task<T> InvokeAsync<T>(IExecutionContext executionContext)
+        {
+            executionContext.RequestContext.Request.SubResources.Remove("x-id");
+            return base.InvokeAsync<T>(executionContext);
+        }
+    }
 }

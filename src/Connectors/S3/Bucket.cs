@@ -62,6 +62,9 @@ internal sealed class Bucket : IDisposable
         var (existing, isDenied) = await FindAsync(key, cancellation);
         if (isDenied && !owner.ReplacesUnowned)
             throw await ExplainDeniedReadAsync(key, isTaken, cancellation);
+        // The object was just deleted, or the store's reads lag. Only another conditional PUT is safe in both cases.
+        if (isTaken && existing is null && !isDenied)
+            throw new RetriableException($"The store reports s3://{_name}/{key} both as existing and as missing.");
         if (existing is not null)
         {
             var digest = Convert.ToHexString(Convert.FromBase64String(request.MD5Digest));

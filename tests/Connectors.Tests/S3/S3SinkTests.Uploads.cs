@@ -119,6 +119,31 @@ public sealed partial class S3SinkTests
         Assert.DoesNotContain(store.Accepted, request => request.Method == "PUT");
     }
 
+    [Fact]
+    public async Task An_object_that_only_the_condition_sees_is_not_overwritten()
+    {
+        using var store = new RecordingServer();
+        store.Respond = request => request.Method == "HEAD" ? (404, "")
+            : (request.Headers["If-None-Match"] == "*" ? 412 : 200, "");
+        var sink = await StartAsync(("flush.size", "1"), ("store.url", store.Url));
+
+        var error = await Assert.ThrowsAnyAsync<ConnectException>(() => DrainAsync(sink, Texts("a")));
+
+        Assert.Contains("both as existing and as missing", error.Message);
+        Assert.DoesNotContain(store.Accepted, request => request.Method == "PUT");
+    }
+
+    [Fact]
+    public async Task The_URL_of_an_upload_has_no_query()
+    {
+        var store = new StoreMock();
+        using var server = new RecordingServer { Respond = store.Respond };
+
+        await DrainAsync(await StartAsync(("flush.size", "1"), ("store.url", server.Url)), Texts("a"));
+
+        Assert.EndsWith(".json", Assert.Single(store.Objects).Key);
+    }
+
     [Theory]
     [InlineData(412, 0)]
     [InlineData(501, 1)]
