@@ -90,7 +90,9 @@ public sealed class InstallTests : IDisposable
 
         Assert.Matches(@"Failed:\s+0, Passed:\s+3,", output);
         var compiled = Directory.GetFiles(Path.Combine(_folder, "bin", "Debug", "net11.0", "runtimes"), "Platform.*.dll", SearchOption.AllDirectories);
-        Assert.Equal(["Api", "Api.Client", "Api.Common", "Broker", "Client", "Cluster", "Protocol", "Storage", "Testing.Host"],
+        Assert.Equal(
+            ["Api", "Api.Client", "Api.Common", "Broker", "Client", "Cluster", "Operations", "Protocol", "Storage",
+                "Testing.Host"],
             compiled.Select(file => Path.GetFileNameWithoutExtension(file)["Platform.".Length..]).Order(StringComparer.Ordinal));
         Assert.DoesNotContain(Directory.GetDirectories(Path.Combine(_folder, ".restored")).Select(Path.GetFileName),
             package => package is "rocksdb" or "npgsql" or "awssdk.core" or "azure.core");
