@@ -16,7 +16,7 @@ internal sealed record CsvRow(long Line, long LastLine, string[] Cells, bool Has
 /// <summary>Splits RFC 4180 text into rows with their line numbers.</summary>
 internal sealed class CsvRowReader
 {
-    /// <summary>The parser accepts only an ASCII delimiter, so any other one trades places with this character.</summary>
+    /// <summary>The parser takes only an ASCII delimiter, so any other one trades places with this one.</summary>
     private const char UnitSeparator = '\x1f';
 
     private readonly CsvReader _parser;
