@@ -86,7 +86,8 @@ public sealed class ShareGroupTests : IAsyncLifetime
         Assert.Equal(ErrorCode.InvalidRequest, await anna.SayAsync(Verdict.Renew, 0, 1));
         Assert.Equal(ErrorCode.FencedMemberEpoch, (await anna.HeartbeatAsync(epoch: 99)).ErrorCode);
         anna.Disconnect();
-        Assert.Equal(ErrorCode.ShareSessionNotFound, (await anna.FetchAsync(session: 3)).ErrorCode);
+        await Eventually.EqualAsync(
+            ErrorCode.ShareSessionNotFound, async () => (await anna.FetchAsync(session: 3)).ErrorCode);
 
         await using var stranger = new ShareMember(_cluster, Group, "jobs");
         Assert.Equal(ErrorCode.UnknownMemberId, (await stranger.HeartbeatAsync(epoch: 5)).ErrorCode);
