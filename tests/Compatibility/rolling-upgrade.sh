@@ -7,11 +7,9 @@ root=$(cd "$(dirname "$0")/../.." && pwd)
 old=${1:?name a commit or the binary of an earlier release}
 if [ ! -x "$old" ]; then
   git -C "$root" cat-file -e "$old^{commit}" 2>/dev/null || { echo "error: $old is neither a commit nor a binary" >&2; exit 2; }
-  source=$(mktemp -d)
-  trap 'rm -rf "$source"' EXIT
-  git -C "$root" archive "$old" | tar -x -C "$source"
-  dotnet build "$source/src/Platform" -c Release -p:RunAnalyzers=false --nologo -v q
-  old=$source/artifacts/bin/Platform/release/platform
+  published=$root/artifacts/publish/$(git -C "$root" rev-parse --short=7 "$old^{commit}")
+  "$root/tests/publish-commit.sh" "$old" "$published"
+  old=$published/platform
 fi
 for quorum in static dynamic; do
   /usr/bin/python3 -u "$root/tests/Compatibility/clients/python/rolling_upgrade.py" "$old" "$root/artifacts/bin/Platform/release/platform" $quorum
