@@ -14,6 +14,7 @@ public sealed class StartResolverTests
     private RecordFingerprint _compared = LastRecord;
     private FoundRecord? _found;
     private bool _hasPosition = true;
+    private long? _copiedOffset;
 
     [Fact]
     public void After_a_truncation_a_reset_to_the_log_start_is_rejected()
@@ -138,6 +139,16 @@ public sealed class StartResolverTests
         Assert.Null(StartOf(reset: 15).RecordOf(Input));
     }
 
+    [Fact]
+    public void An_offset_that_a_link_has_lowered_to_the_end_of_its_mirror_is_not_a_reset()
+    {
+        _copiedOffset = 7;
+        Assert.Equal(10, Resolve(reset: null));
+
+        _log = _log with { End = 9 };
+        Assert.Contains("ends at offset 9, but offset 10 was reached", FailureOf(reset: null));
+    }
+
     private string FailureOf(long? reset) => Assert.Throws<StreamsException>(() => Resolve(reset)).Message;
 
     private long Resolve(long? reset) => StartOf(reset).Inputs[Input];
@@ -160,6 +171,8 @@ public sealed class StartResolverTests
         var offsets = new Dictionary<TopicPartition, OffsetAndMetadata>();
         if (reset is { } offset)
             offsets[Input] = new(offset);
+        else if (_copiedOffset is { } copied)
+            offsets[Input] = new(copied, Metadata: position.ToString());
         var texts = new Dictionary<string, string>();
         if (_hasPosition)
             texts[PositionTopic.KeyOf(part, 0)] = position.ToString();

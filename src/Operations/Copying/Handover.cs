@@ -53,6 +53,10 @@ internal sealed record Handover(
     /// <summary>Whether connectors and webhooks start by themselves. A promotion leaves the source running.</summary>
     public bool StartsExternalWork(long nowMs) => IsFailover && nowMs - TimeMs < MaxStartDelayMs;
 
+    /// <summary>Whether the topics were promoted or restored, so that their groups have the last offsets.</summary>
+    public bool IsPlanned(IEnumerable<string> topics) =>
+        topics.All(topic => Topics.GetValueOrDefault(topic) == IdlePeriod.Always);
+
     /// <summary>Whether there was a moment at which the source's topics all ended where their mirrors end.</summary>
     public bool IsConsistent(IReadOnlyCollection<string> topics)
     {

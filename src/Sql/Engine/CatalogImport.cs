@@ -73,7 +73,11 @@ internal sealed class CatalogImport(SqlEngine engine, Handover handover, ImportO
             TopicIds = logs.DistinctBy(static log => log.Key.Topic)
                 .ToDictionary(static log => log.Key.Topic, static log => log.Value.TopicId),
         };
-        if (handover.IsConsistent(TopicsOf(query, deployment)))
+        var topics = TopicsOf(query, deployment);
+        var hasPositions = handover.Topics.ContainsKey(PositionTopic.NameOf(deployment.ApplicationId));
+        if (hasPositions && !handover.IsPlanned(topics))
+            await new FailoverOffsets(engine.Services.Admin, deployment).AlignAsync(logs, cancellation);
+        if (handover.IsConsistent(topics))
         {
             await DeployAsync(query, deployment, cancellation);
             return query.IsPaused

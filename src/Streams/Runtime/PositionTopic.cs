@@ -1,3 +1,4 @@
+using System.Globalization;
 using System.Text;
 using Platform.Client.Admin;
 using Platform.Client.Consuming;
@@ -24,6 +25,9 @@ internal sealed record PositionTopic(string Name, Uuid Id)
     public static string NameOf(string applicationId) => $"{applicationId}-task-positions-changelog";
 
     public static string KeyOf(Subtopology subtopology, int partition) => $"{subtopology.Sources[0].Name}:{partition}";
+
+    public static int PartitionOf(string key) =>
+        int.Parse(key.AsSpan(key.LastIndexOf(':') + 1), CultureInfo.InvariantCulture);
 
     /// <summary>Finds or creates the topic. Returns null if an ACL or the length of its name prevents that.</summary>
     public static async Task<PositionTopic?> OpenAsync(

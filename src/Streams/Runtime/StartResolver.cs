@@ -233,7 +233,9 @@ internal sealed class StartResolver
     {
         if (!_task.History.GroupOffsets.TryGetValue(input, out var committed))
             return null;
-        if (GroupCopyOf(input) is { } copy && (copy.InputOffsetOf(NameOf(input)) ?? committed.Offset) == committed.Offset)
+        // A link or a restore lowers an offset to the end that its partition has then, and keeps the metadata.
+        var copy = GroupCopyOf(input);
+        if (copy is not null && committed.Offset <= (copy.InputOffsetOf(NameOf(input)) ?? long.MaxValue))
             return null;
         var log = _task.Logs[input];
         return Math.Min(Math.Max(committed.Offset, log.Start), log.End);

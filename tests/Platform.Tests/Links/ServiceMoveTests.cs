@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using Platform.Client.Admin;
 using Platform.Operations.Copying;
 using Platform.Operations.Services;
 
@@ -94,6 +95,30 @@ public sealed class ServiceMoveTests : IAsyncLifetime
         await AssertContinuesAsync(_second, clicks: 6, numbers: 3);
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task An_idle_query_repeats_nothing_if_its_copied_offsets_are_older_than_its_topics(bool hasMetadata)
+    {
+        await StartQueriesAsync();
+        await _second.LinkToAsync(_first, "move", "-s consumer.offset.sync.enable=false");
+        await UntilCopiedAsync(_second, "move");
+        await UntilIdleAsync();
+        // With metadata, the link has lowered the offset to the end of an empty mirror. Without, it has copied a reset.
+        foreach (var group in await _first.Admin.ListGroupsAsync())
+        {
+            var offsets = (await _first.Admin.ListGroupOffsetsAsync(group.GroupId)).ToDictionary(
+                one => one.Key, one => new OffsetAndMetadata(0, Metadata: hasMetadata ? one.Value.Metadata : null));
+            await _second.Admin.AlterGroupOffsetsAsync(group.GroupId, offsets).ThrowIfAnyFailed();
+        }
+        await _first.Process.KillAsync();
+
+        Assert.Matches("The query CSAS_COPY_. continues", await _second.LinksAsync("failover move"));
+
+        await _second.ProduceAsync("clicks", ["""{"page":"a"}"""]);
+        await AssertResultsAsync(_second, clicks: 6);
+    }
+
     [Fact]
     public async Task After_a_failover_with_lag_a_table_is_rebuilt_and_a_stream_waits_with_the_cause()
     {
@@ -116,6 +141,10 @@ public sealed class ServiceMoveTests : IAsyncLifetime
         var expected = (await _second.ReadAsync("clicks")).CountBy(click => $"{JsonNode.Parse(click)!["page"]}")
             .Select(page => $$"""{{page.Key}}={"N":{{page.Value}}}""").Order().ToArray();
         await Eventually.EqualAsync(expected, () => TotalsAsync(_second));
+
+        var results = await _second.ReadAsync("COPY");
+        await _second.SqlAsync("RESUME ALL;");
+        await Eventually.EqualAsync<List<string>>([.. results, """{"PAGE":"a"}"""], () => _second.ReadAsync("COPY"));
     }
 
     [Theory]
