@@ -46,6 +46,9 @@ internal sealed class StreamTask
     /// <summary>The last position that this instance of the task has committed.</summary>
     public TaskPosition? Committed { get; set; }
 
+    /// <summary>Whether any instance of this running task has committed a position.</summary>
+    public bool HasPosition => Committed is not null || Start!.Sequence > 0;
+
     public Changelog ChangelogOf(string stateName) => _changelogs[stateName];
 
     /// <inheritdoc cref="TaskPosition.NameOf"/>

@@ -27,7 +27,19 @@ internal sealed class TaskCommitter(
     public async Task CommitAsync(
         IReadOnlyList<StreamTask> tasks, IMembership membership, CancellationToken cancellation)
     {
-        var changes = await FlushStatesAsync(tasks, cancellation);
+        // A store can have writes before its first record. If they reached the changelog and the group rejected the
+        // commit, every later start would find state without a position.
+        var positioned = tasks.Where(static task => task.HasPosition || task.Inputs.Length == 0).ToList();
+        if (positioned.Count < tasks.Count)
+            await CommitAsync(tasks, flushed: positioned, membership, cancellation);
+        await CommitAsync(tasks, flushed: tasks, membership, cancellation);
+    }
+
+    private async Task CommitAsync(
+        IReadOnlyList<StreamTask> tasks, IReadOnlyList<StreamTask> flushed, IMembership membership,
+        CancellationToken cancellation)
+    {
+        var changes = await FlushStatesAsync(flushed, cancellation);
         var advanced = changes.Select(static change => change.Task).Union(tasks.Where(HasAdvanced)).ToList();
         if (advanced.Count == 0 && !writer.HasUncommittedRecords)
             return;
