@@ -16,16 +16,13 @@ internal abstract class CommitCheck
     public virtual Task PrepareAsync(DbConnection connection, CancellationToken cancellation) => Task.CompletedTask;
 
     /// <summary>Returns an id for the open transaction, or null if its outcome could not be found later.</summary>
-    public abstract Task<string?> IdentifyAsync(
-        DbConnection connection, bool hasRejectedRows, CancellationToken cancellation);
+    public abstract Task<string?> IdentifyAsync(DbConnection connection, CancellationToken cancellation);
 
     /// <summary>Returns null if the database does not show the outcome.</summary>
     /// <param name="connection">A connection without an open transaction.</param>
     /// <param name="transaction">The result of <see cref="IdentifyAsync"/>.</param>
-    /// <param name="runs">All or some rows of the transaction, or null if they are unknown.</param>
-    /// <param name="isRemapped">Whether the rows were mapped again, so that they include rejected ones.</param>
+    /// <param name="runs">All or some of the rows that the database has accepted, or null if they are unknown.</param>
     /// <param name="cancellation">Cancels the queries.</param>
     public abstract Task<bool?> WasCommittedAsync(
-        DbConnection connection, string transaction, List<RowRun>? runs, bool isRemapped,
-        CancellationToken cancellation);
+        DbConnection connection, string transaction, List<RowRun>? runs, CancellationToken cancellation);
 }

@@ -218,14 +218,13 @@ internal sealed class JdbcSinkTask(SinkTaskContext context) : SinkTask
 
     private ValueTask<IReadOnlyList<SinkRecord>> WithoutCommittedAsync(
         IReadOnlyList<SinkRecord> records, CancellationToken cancellation) =>
-        Unconfirmed.WithoutCommittedAsync(records, async (transaction, part) =>
+        Unconfirmed.WithoutCommittedAsync(records, async (transaction, accepted) =>
         {
             var connection = await ConnectAsync(cancellation);
-            // Mapping the records again would include those that the database had rejected.
             var ownRuns = _lostCommit is { } own && own.Id == transaction ? own.Runs : null;
-            var runs = ownRuns ?? await TryMapAsync(part, cancellation, omitsBadRecords: true);
+            var runs = ownRuns ?? await TryMapAsync(accepted, cancellation);
             return _settings.CommitCheck is { } check
-                ? await check.WasCommittedAsync(connection, transaction, runs, ownRuns is null, cancellation)
+                ? await check.WasCommittedAsync(connection, transaction, runs, cancellation)
                 : false;
         }, cancellation);
 
@@ -251,8 +250,7 @@ internal sealed class JdbcSinkTask(SinkTaskContext context) : SinkTask
     }
 
     /// <summary>Returns null if a record does not fit its table.</summary>
-    private async Task<List<RowRun>?> TryMapAsync(
-        IReadOnlyList<SinkRecord> records, CancellationToken cancellation, bool omitsBadRecords = false)
+    private async Task<List<RowRun>?> TryMapAsync(IReadOnlyList<SinkRecord> records, CancellationToken cancellation)
     {
         var connection = await ConnectAsync(cancellation);
         _mapper ??= CreateMapper(connection);
@@ -266,10 +264,6 @@ internal sealed class JdbcSinkTask(SinkTaskContext context) : SinkTask
                 if (runs.Count == 0 || runs[^1].Shape != shape)
                     runs.Add(new RowRun(shape, []));
                 runs[^1].Rows.Add(values);
-            }
-            catch (DataException) when (omitsBadRecords)
-            {
-                // The transaction that is being checked has no row for this record either.
             }
             catch (ConnectException error) when (error is not RetriableException)
             {
@@ -290,7 +284,7 @@ internal sealed class JdbcSinkTask(SinkTaskContext context) : SinkTask
         {
             await _settings.Dialect.WriteAsync(connection, runs, cancellation);
             // A deferred constraint fails only here.
-            await CommitAsync(connection, records, runs, hasRejectedRows: false, cancellation);
+            await CommitAsync(connection, records, runs, rejected: [], cancellation);
             return true;
         }
         catch (DbException error) when (!DatabaseErrors.IsTransient(error))
@@ -301,12 +295,12 @@ internal sealed class JdbcSinkTask(SinkTaskContext context) : SinkTask
     }
 
     private async Task CommitAsync(
-        DbConnection connection, IReadOnlyList<SinkRecord> records, List<RowRun> runs, bool hasRejectedRows,
+        DbConnection connection, IReadOnlyList<SinkRecord> records, List<RowRun> runs, List<SinkRecord> rejected,
         CancellationToken cancellation)
     {
         // Repeating any other statement is harmless.
         var transaction = _settings.CommitCheck is { } check && runs.Exists(run => run.Shape.Kind == WriteKind.Insert)
-            ? await check.IdentifyAsync(connection, hasRejectedRows, cancellation)
+            ? await check.IdentifyAsync(connection, cancellation)
             : null;
         try
         {
@@ -315,7 +309,7 @@ internal sealed class JdbcSinkTask(SinkTaskContext context) : SinkTask
         catch (Exception error) when (transaction is not null && DatabaseErrors.MayHaveCommitted(error))
         {
             _lostCommit = (transaction, runs);
-            Unconfirmed.Add(transaction, records);
+            Unconfirmed.Add(transaction, records, rejected);
             throw;
         }
     }
@@ -378,12 +372,15 @@ internal sealed class JdbcSinkTask(SinkTaskContext context) : SinkTask
         var search = new RejectionSearch(_settings.Dialect, connection, cancellation);
         List<RowRun> rows = [.. steps.Select(step => step.Row).OfType<RowRun>()];
         var rejections = await search.WriteAsync(rows);
+        var rejected = new List<SinkRecord>();
         foreach (var (record, row, mappingError) in steps)
         {
-            if ((mappingError ?? rejections.GetValueOrDefault(row!)) is { } error)
-                await context.ReportErrorAsync(record, error, cancellation);
+            if ((mappingError ?? rejections.GetValueOrDefault(row!)) is not { } error)
+                continue;
+            await context.ReportErrorAsync(record, error, cancellation);
+            rejected.Add(record);
         }
         var accepted = rows.FindAll(row => !rejections.ContainsKey(row));
-        await CommitAsync(connection, records, accepted, hasRejectedRows: rejections.Count > 0, cancellation);
+        await CommitAsync(connection, records, accepted, rejected, cancellation);
     }
 }

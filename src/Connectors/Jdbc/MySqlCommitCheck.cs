@@ -9,37 +9,11 @@ namespace Platform.Connectors.Jdbc;
 /// shutdown of MariaDB drops the response to a COMMIT.</summary>
 internal sealed class MySqlCommitCheck(SqlDialect dialect) : CommitCheck
 {
-    /// <summary>Ends the id of a transaction in which the database has rejected rows.</summary>
-    private const string RejectionsSuffix = "-partial";
-
-    public override Task<string?> IdentifyAsync(
-        DbConnection connection, bool hasRejectedRows, CancellationToken cancellation) =>
-        Task.FromResult<string?>($"{Guid.NewGuid():N}{(hasRejectedRows ? RejectionsSuffix : "")}");
+    public override Task<string?> IdentifyAsync(DbConnection connection, CancellationToken cancellation) =>
+        Task.FromResult<string?>($"{Guid.NewGuid():N}");
 
     public override async Task<bool?> WasCommittedAsync(
-        DbConnection connection, string transaction, List<RowRun>? runs, bool isRemapped,
-        CancellationToken cancellation)
-    {
-        if (runs is null || !isRemapped || !transaction.EndsWith(RejectionsSuffix, StringComparison.Ordinal))
-            return await HasRowsAsync(connection, runs, cancellation);
-        List<RowRun> rows = [.. runs.SelectMany(run => run.Rows.Select(row => new RowRun(run.Shape, [row])))];
-        var rejections = await new RejectionSearch(dialect, connection, cancellation).WriteAsync(rows);
-        await connection.ExecuteAsync("ROLLBACK", cancellation);
-        // A duplicate proves nothing, because the first attempt may have rejected it too. The task writes the records
-        // again, and the unique key rejects those that the table has.
-        if (rejections.Values.Any(error => IsDuplicate(error.InnerException)))
-            return false;
-        return await HasRowsAsync(connection, rows.FindAll(row => !rejections.ContainsKey(row)), cancellation);
-    }
-
-    private static bool IsDuplicate(Exception? error) =>
-        error is MySqlException { ErrorCode: MySqlErrorCode.DuplicateKeyEntry };
-
-    private static bool IsComparable(SqlColumn column) =>
-        column.Kind is not (SqlKind.Float32 or SqlKind.Json or SqlKind.Bits or SqlKind.Geometry);
-
-    // The first attempt must have accepted all of the rows.
-    private async Task<bool?> HasRowsAsync(DbConnection connection, List<RowRun>? runs, CancellationToken cancellation)
+        DbConnection connection, string transaction, List<RowRun>? runs, CancellationToken cancellation)
     {
         if (runs?.FindLast(run => run.Shape.Kind == WriteKind.Insert) is not { } inserts)
             return null;
@@ -56,11 +30,14 @@ internal sealed class MySqlCommitCheck(SqlDialect dialect) : CommitCheck
         catch (MySqlException error) when (!DatabaseErrors.IsTransient(error))
         {
             // The first attempt found the keys free, so the last row cannot be older than that attempt.
-            wasCommitted = IsDuplicate(error) ? existed == true : null;
+            wasCommitted = error.ErrorCode == MySqlErrorCode.DuplicateKeyEntry ? existed == true : null;
         }
         await connection.ExecuteAsync("ROLLBACK", cancellation);
         return wasCommitted;
     }
+
+    private static bool IsComparable(SqlColumn column) =>
+        column.Kind is not (SqlKind.Float32 or SqlKind.Json or SqlKind.Bits or SqlKind.Geometry);
 
     // The lock waits for a commit that is still running. Returns null after a timeout, or without the privilege.
     private async Task<bool?> HasLastRowAsync(DbConnection connection, RowRun inserts, CancellationToken cancellation)

@@ -37,8 +37,7 @@ internal sealed class PostgresCommitCheck : CommitCheck
         }
     }
 
-    public override async Task<string?> IdentifyAsync(
-        DbConnection connection, bool hasRejectedRows, CancellationToken cancellation)
+    public override async Task<string?> IdentifyAsync(DbConnection connection, CancellationToken cancellation)
     {
         if (_serverRun is null)
             return null;
@@ -47,8 +46,7 @@ internal sealed class PostgresCommitCheck : CommitCheck
     }
 
     public override async Task<bool?> WasCommittedAsync(
-        DbConnection connection, string transaction, List<RowRun>? runs, bool isRemapped,
-        CancellationToken cancellation)
+        DbConnection connection, string transaction, List<RowRun>? runs, CancellationToken cancellation)
     {
         // After a crash, delivery is at least once.
         if (transaction.Split('@') is not [var number, var serverRun] || serverRun != _serverRun)

@@ -11,23 +11,33 @@ internal sealed class UnconfirmedCommits(SinkTaskContext context, FieldHistory h
 
     private readonly Dictionary<TopicPartition, Range> _ranges = [];
 
-    /// <summary>Decides whether the transaction that wrote some records was committed. Null means unknown.</summary>
-    public delegate Task<bool?> Check(string transaction, IReadOnlyList<SinkRecord> records);
+    /// <summary>Decides whether a transaction was committed, given some of its records. Null means unknown.</summary>
+    public delegate Task<bool?> Check(string transaction, IReadOnlyList<SinkRecord> accepted);
 
     /// <summary>Takes the note from a committed offset, and returns the rest of its metadata.</summary>
     public string? Load(TopicPartition partition, OffsetAndMetadata committed)
     {
         if (committed.Metadata?.Split(Tag) is not [var rest, var note])
             return committed.Metadata;
-        if (note.Split(':') is [var transaction, var end] && long.TryParse(end, out var endOffset))
-            _ranges[partition] = new Range(transaction, committed.Offset, endOffset);
+        if (note.Split(':') is [var transaction, var accepted, var end]
+            && long.TryParse(accepted, out var acceptedEnd) && long.TryParse(end, out var endOffset)
+            && committed.Offset < endOffset)
+            _ranges[partition] = new Range(transaction, committed.Offset, acceptedEnd, endOffset);
         return rest;
     }
 
-    public void Add(string transaction, IReadOnlyList<SinkRecord> records)
+    /// <summary>Adds a transaction. Its rejected records are already reported, so no range starts with one.</summary>
+    public void Add(string transaction, IReadOnlyList<SinkRecord> records, IReadOnlyList<SinkRecord> rejected)
     {
-        foreach (var partition in records.GroupBy(record => record.Origin))
-            _ranges[partition.Key] = new Range(transaction, partition.First().Offset, partition.Last().Offset + 1);
+        var rejectedOffsets = rejected.Select(record => (record.Origin, record.Offset)).ToHashSet();
+        foreach (var offsets in records.GroupBy(record => record.Origin, record => record.Offset))
+        {
+            bool IsRejected(long offset) => rejectedOffsets.Contains((offsets.Key, offset));
+            var end = offsets.Last() + 1;
+            var start = offsets.FirstOrDefault(offset => !IsRejected(offset), end);
+            var acceptedEnd = offsets.FirstOrDefault(offset => offset > start && IsRejected(offset), end);
+            _ranges[offsets.Key] = new Range(transaction, start, acceptedEnd, end);
+        }
     }
 
     public bool Covers(SinkRecord record) => RangeOf(record) is not null;
@@ -59,7 +69,7 @@ internal sealed class UnconfirmedCommits(SinkTaskContext context, FieldHistory h
         Remove([.. _ranges.Keys.Where(partition => offsets.GetValueOrDefault(partition) >= _ranges[partition].End)]);
         if (_ranges.Count == 0)
             return offsets;
-        await TryCommitStartsAsync(_ranges, range => $"{Tag}{range.Transaction}:{range.End}", cancellation);
+        await TryCommitStartsAsync(_ranges, range => range.Note, cancellation);
         return offsets.Where(offset => !_ranges.ContainsKey(offset.Key)).ToDictionary();
     }
 
@@ -74,7 +84,8 @@ internal sealed class UnconfirmedCommits(SinkTaskContext context, FieldHistory h
             .GroupBy(record => _ranges[record.Origin].Transaction).ToList();
         foreach (var transaction in unknown)
         {
-            var wasCommitted = await check(transaction.Key, [.. transaction]);
+            var wasCommitted = await check(
+                transaction.Key, [.. transaction.Where(record => _ranges[record.Origin].HasAccepted(record))]);
             var ranges = _ranges.Where(range => range.Value.Transaction == transaction.Key).ToDictionary();
             if (wasCommitted == true)
             {
@@ -112,9 +123,17 @@ internal sealed class UnconfirmedCommits(SinkTaskContext context, FieldHistory h
         return context.TryCommitAsync(starts, cancellation);
     }
 
-    /// <summary>The offsets that a transaction has written from one partition. The end is exclusive.</summary>
-    private sealed record Range(string Transaction, long Start, long End)
+    /// <summary>The offsets that a transaction has written from one partition. The ends are exclusive.</summary>
+    /// <param name="Transaction">Its id.</param>
+    /// <param name="Start">Its first accepted record, with which a successor starts.</param>
+    /// <param name="AcceptedEnd">The next rejected record. As a duplicate, it would look like a committed row.</param>
+    /// <param name="End">The offset after its last record.</param>
+    private sealed record Range(string Transaction, long Start, long AcceptedEnd, long End)
     {
         public bool IsCommitted { get; set; }
+
+        public string Note => $"{Tag}{Transaction}:{AcceptedEnd}:{End}";
+
+        public bool HasAccepted(SinkRecord record) => record.Offset >= Start && record.Offset < AcceptedEnd;
     }
 }

@@ -93,6 +93,28 @@ public sealed partial class JdbcSinkTests
     }
 
     [Theory]
+    [InlineData(false, 0)]
+    [InlineData(true, 0)]
+    [InlineData(false, 1)]
+    [InlineData(true, 1)]
+    [InlineData(true, 3)]
+    public async Task A_successor_reports_no_accepted_record_of_a_batch_with_a_duplicate(bool commits, int duplicate)
+    {
+        var database = await servers.MariaDbAsync(
+            $"create table items (id int primary key, name text); insert into items values ({duplicate}, 'a')");
+        await using var wire = new TroubledWire(database.Server.Port);
+        await using var sink = await StartAsync(ConfigThrough(wire, database).With([new("errors.tolerance", "all")]));
+        await LoseCommitAndRestartAsync(sink, wire, commits, count: 4);
+
+        // The successor gets one record at a time.
+        for (var id = (int)sink.Offsets[Items].Offset; id < 5; id++)
+            await PutWithRetriesAsync(sink, Rows(id, 1));
+
+        Assert.Equal(["5|5"], await database.RunAsync(Totals));
+        Assert.Equal(duplicate, Assert.Single(sink.Errors.Select(error => error.Record.Offset).Distinct()));
+    }
+
+    [Theory]
     [InlineData(false)]
     [InlineData(true)]
     public async Task A_commit_that_was_confirmed_later_does_not_skip_the_records_of_a_recreated_topic(bool restarts)
