@@ -45,6 +45,72 @@ internal sealed class Bucket : IDisposable
     public async Task PutAsync(
         string key, ArraySegment<byte> content, ObjectOwner owner, CancellationToken cancellation)
     {
+        if (_conditions == Conditions.Applied || owner.Rivals.Count == 0)
+        {
+            await WriteAsync(key, content, owner, cancellation);
+            return;
+        }
+        var claim = new NameClaim(this, key, owner);
+        await claim.AcquireAsync(cancellation);
+        try
+        {
+            await WriteAsync(key, content, owner, cancellation);
+        }
+        // After a timeout, the store may still apply the request, so the claim must stay.
+        catch (ConnectException error) when (error is not RetriableException)
+        {
+            await claim.ReleaseAsync(cancellation);
+            throw;
+        }
+        await claim.ReleaseAsync(cancellation);
+    }
+
+    public async Task PutEmptyAsync(string key, ObjectOwner owner, CancellationToken cancellation)
+    {
+        var request = PutRequest(key, new MemoryStream(), owner);
+        await CallAsync("write", key, token => _client.PutObjectAsync(request, token), cancellation);
+    }
+
+    public async Task<bool> ExistsAsync(string key, CancellationToken cancellation) =>
+        (await FindAsync(key, cancellation)).Existing is not null;
+
+    /// <summary>Returns false if the store denies the request.</summary>
+    public Task<bool> TryDeleteAsync(string key, CancellationToken cancellation) =>
+        CallAsync("delete", key, async token =>
+        {
+            try
+            {
+                await _client.DeleteObjectAsync(_name, key, token);
+                return true;
+            }
+            catch (AmazonServiceException error) when (!S3Errors.IsTransient(error))
+            {
+                return false;
+            }
+        }, cancellation);
+
+    public string UrlOf(string key) => $"s3://{_name}/{key}";
+
+    /// <summary>Lists the objects that have content.</summary>
+    public IAsyncEnumerable<(string Key, string ETag)> ListAsync(string prefix, CancellationToken cancellation) =>
+        from item in S3Objects.ListAsync(_name, prefix,
+            page => CallAsync("list", prefix, token => _client.ListObjectsV2Async(page, token), cancellation))
+        where item.Size > 0
+        select (item.Key, item.ETag.Trim('"'));
+
+    /// <summary>Copies an object to a file that is deleted when it is closed. Returns null if the object does not exist.</summary>
+    public Task<(Stream File, string ETag)?> DownloadAsync(string key, CancellationToken cancellation) =>
+        CallAsync("read", key, token => _client.DownloadAsync(_name, key, token), cancellation);
+
+    public void Dispose()
+    {
+        _client.Dispose();
+        _role?.Dispose();
+    }
+
+    private async Task WriteAsync(
+        string key, ArraySegment<byte> content, ObjectOwner owner, CancellationToken cancellation)
+    {
         using var stream = new MemoryStream(content.Array!, content.Offset, content.Count, writable: false);
         var isTaken = false;
         if (await MayRelyOnConditionAsync(key, cancellation))
@@ -71,26 +137,9 @@ internal sealed class Bucket : IDisposable
             if (digest.Equals(existing.ETag?.Trim('"'), StringComparison.OrdinalIgnoreCase))
                 return;
             if (!owner.MayReplace(existing.Metadata[ObjectOwner.Header]))
-                throw owner.Conflict($"s3://{_name}/{key}", existing.Metadata[ObjectOwner.Header]);
+                throw owner.Conflict(UrlOf(key), existing.Metadata[ObjectOwner.Header]);
         }
         await CallAsync("write", key, token => _client.PutObjectAsync(request, token), cancellation);
-    }
-
-    /// <summary>Lists the objects that have content.</summary>
-    public IAsyncEnumerable<(string Key, string ETag)> ListAsync(string prefix, CancellationToken cancellation) =>
-        from item in S3Objects.ListAsync(_name, prefix,
-            page => CallAsync("list", prefix, token => _client.ListObjectsV2Async(page, token), cancellation))
-        where item.Size > 0
-        select (item.Key, item.ETag.Trim('"'));
-
-    /// <summary>Copies an object to a file that is deleted when it is closed. Returns null if the object does not exist.</summary>
-    public Task<(Stream File, string ETag)?> DownloadAsync(string key, CancellationToken cancellation) =>
-        CallAsync("read", key, token => _client.DownloadAsync(_name, key, token), cancellation);
-
-    public void Dispose()
-    {
-        _client.Dispose();
-        _role?.Dispose();
     }
 
     private PutObjectRequest PutRequest(string key, Stream content, ObjectOwner owner)
@@ -107,9 +156,7 @@ internal sealed class Bucket : IDisposable
     }
 
     private async Task<bool> MayRelyOnConditionAsync(string key, CancellationToken cancellation) =>
-        _conditions == Conditions.Unknown
-            ? (await FindAsync(key, cancellation)).Existing is null
-            : _conditions == Conditions.Applied;
+        _conditions == Conditions.Unknown ? !await ExistsAsync(key, cancellation) : _conditions == Conditions.Applied;
 
     private Task<bool> TryCreateAsync(string key, Stream content, ObjectOwner owner, CancellationToken cancellation) =>
         CallAsync("write", key, async token =>

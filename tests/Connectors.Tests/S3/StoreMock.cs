@@ -15,6 +15,8 @@ internal sealed class StoreMock
 
     public bool MayRead { get; set; } = true;
 
+    public bool MayDelete { get; init; } = true;
+
     /// <summary>All objects, in the order of their paths.</summary>
     public string Content =>
         string.Concat(Objects.OrderBy(entry => entry.Key, StringComparer.Ordinal).Select(entry => entry.Value));
@@ -22,6 +24,8 @@ internal sealed class StoreMock
     public (int Status, string Body) Respond(RecordingServer.Request request)
     {
         var exists = Objects.ContainsKey(request.Path);
+        if (request.Method == "DELETE")
+            return MayDelete && Objects.TryRemove(request.Path, out _) ? (200, "") : (403, "");
         if (request.Method != "PUT" && !MayRead)
             return (403, request.Method == "GET" ? "<Error><Code>AccessDenied</Code></Error>" : "");
         if (request.Method == "HEAD")
