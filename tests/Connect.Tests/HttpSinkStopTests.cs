@@ -3,6 +3,7 @@ namespace Platform.Connect.Tests;
 /// <summary>An HTTP sink stops cleanly in the middle of one put, and then continues.</summary>
 public sealed class HttpSinkStopTests(KafkaFixture kafka) : IClassFixture<KafkaFixture>, IDisposable
 {
+    private readonly List<(string, string)> _workerConfigs = [("offset.flush.interval.ms", "600000")];
     private readonly RecordingServer _server = new();
     private readonly string _name = kafka.NewName("hook");
 
@@ -41,6 +42,7 @@ public sealed class HttpSinkStopTests(KafkaFixture kafka) : IClassFixture<KafkaF
             stopped.Wait(Eventually.Timeout);
             return (503, "");
         };
+        _workerConfigs.Add(("task.shutdown.graceful.timeout.ms", "5000"));
 
         await StopAndContinueAsync(records: 4, () => hanging.Task.WaitAsync(Eventually.Timeout), stopped.Set);
     }
@@ -49,7 +51,7 @@ public sealed class HttpSinkStopTests(KafkaFixture kafka) : IClassFixture<KafkaF
     {
         string[] values = [.. Enumerable.Range(0, records).Select(number => $"{number}")];
         await kafka.ProduceAsync(_name, values);
-        var cluster = kafka.NewCluster(("offset.flush.interval.ms", "600000"));
+        var cluster = kafka.NewCluster([.. _workerConfigs]);
         await using (var first = await TestWorker.StartAsync(cluster))
         {
             await first.PutAsync(_name, new Config(("connector.class", "io.confluent.connect.http.HttpSinkConnector"),
