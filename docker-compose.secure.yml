@@ -12,7 +12,7 @@ x-host: &host
   image: platform:latest
   profiles: ["server"]
   restart: unless-stopped
-  stop_grace_period: 40s
+  stop_grace_period: 90s
   depends_on:
     site: { condition: service_completed_successfully }
   healthcheck:

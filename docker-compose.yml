@@ -76,6 +76,7 @@ services:
     image: platform:latest
     depends_on: [kafka-1, kafka-2, kafka-3]
     restart: unless-stopped
+    stop_grace_period: 40s
     command: ["connect"]
     environment:
       CONNECT_BOOTSTRAP_SERVERS: kafka-1:19092,kafka-2:19092,kafka-3:19092

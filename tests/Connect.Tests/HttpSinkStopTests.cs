@@ -3,6 +3,8 @@ namespace Platform.Connect.Tests;
 /// <summary>An HTTP sink stops cleanly in the middle of one put, and then continues.</summary>
 public sealed class HttpSinkStopTests(KafkaFixture kafka) : IClassFixture<KafkaFixture>, IDisposable
 {
+    private static readonly TimeSpan SlowRequest = TimeSpan.FromSeconds(8);
+
     private readonly List<(string, string)> _workerConfigs = [("offset.flush.interval.ms", "600000")];
     private readonly RecordingServer _server = new();
     private readonly string _name = kafka.NewName("hook");
@@ -45,6 +47,20 @@ public sealed class HttpSinkStopTests(KafkaFixture kafka) : IClassFixture<KafkaF
         _workerConfigs.Add(("task.shutdown.graceful.timeout.ms", "5000"));
 
         await StopAndContinueAsync(records: 4, () => hanging.Task.WaitAsync(Eventually.Timeout), stopped.Set);
+    }
+
+    [Fact]
+    public async Task A_request_that_outlasts_the_default_graceful_timeout_is_not_sent_again()
+    {
+        var received = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        _server.Respond = request =>
+        {
+            if (request.Body == "2" && received.TrySetResult())
+                Thread.Sleep(SlowRequest);
+            return (200, "");
+        };
+
+        await StopAndContinueAsync(records: 4, () => received.Task.WaitAsync(Eventually.Timeout));
     }
 
     private async Task StopAndContinueAsync(int records, Func<Task>? beforeStop = null, Action? afterStop = null)

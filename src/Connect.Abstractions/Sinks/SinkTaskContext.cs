@@ -43,6 +43,11 @@ public abstract class SinkTaskContext(PluginContext plugin)
     /// <summary>Cancelled when the task should stop. A long put can then throw between two requests.</summary>
     internal virtual CancellationToken Stopping => CancellationToken.None;
 
+    /// <summary>Makes a stop wait for a request, which the task's successor would otherwise send again.</summary>
+    internal virtual void DelayAbortFor(Task request)
+    {
+    }
+
     /// <summary>Lets the worker commit a record and those before it in its partition, even if the put fails.</summary>
     internal virtual void MarkProcessed(SinkRecord record)
     {

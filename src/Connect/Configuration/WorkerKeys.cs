@@ -40,7 +40,8 @@ internal static class WorkerKeys
         "How long a source task waits for its offsets to be stored. After that it continues, and stores them with the next commit.", 5_000, min: 1);
 
     public static readonly ConfigKey<int> ShutdownTimeoutMs = ConfigKey.Int32("task.shutdown.graceful.timeout.ms",
-        "How long stopping tasks may take to flush and commit.", 5_000, min: 0);
+        "How long stopping tasks may take to flush and commit. Unless it is set, an HTTP sink also gets 30 seconds "
+        + "for a request in flight.", 5_000, min: 0);
 
     public static readonly ConfigKey<string> OverridePolicy = ConfigKey.String("connector.client.config.override.policy",
         "Which client properties connectors may override: All, None, Principal or Allowlist.", AllOverrides).Select(ParsePolicy);

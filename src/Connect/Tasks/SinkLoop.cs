@@ -99,6 +99,8 @@ internal sealed class SinkLoop(ConnectorSetup setup, IRunControl control, Retrie
         control.Counters.Rejected++;
     }
 
+    internal override void DelayAbortFor(Task request) => control.DelayAbortFor(request);
+
     internal override void MarkProcessed(SinkRecord record) => _offsets.MoveTo(record.Origin, record.Offset + 1);
 
     internal override Uuid TopicIdOf(string topic) => _consumer.TopicIdOf(topic);

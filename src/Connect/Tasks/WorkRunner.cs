@@ -26,6 +26,9 @@ internal interface IRunControl
     /// <summary>Cancelled when the time for that has run out.</summary>
     CancellationToken Aborting { get; }
 
+    /// <inheritdoc cref="SinkTaskContext.DelayAbortFor"/>
+    void DelayAbortFor(Task request);
+
     /// <summary>Reports a state. A retry that is in progress stays visible in the trace.</summary>
     void Report(WorkState state);
 
@@ -53,6 +56,9 @@ internal sealed class WorkRunner(WorkItem item, ClusterConfig config, TaskServic
     /// <summary>How long a stop waits for the cancelled calls of a plugin before it abandons the instance.</summary>
     private static readonly TimeSpan AbortTimeout = TimeSpan.FromSeconds(1);
 
+    /// <summary>The default timeout of an HTTP sink's request. Our deployments give a worker 40 s to stop.</summary>
+    private static readonly TimeSpan MaxRequestWait = TimeSpan.FromSeconds(30);
+
     private readonly Properties _properties =
         item.IsTask ? config.Connectors[item.Connector].Tasks.Configs[item.Task] : config.Connectors[item.Connector].Properties;
     private readonly CancellationTokenSource _stopping = new();
@@ -62,6 +68,7 @@ internal sealed class WorkRunner(WorkItem item, ClusterConfig config, TaskServic
     private readonly RecentRecordCounter _recent = new(services.Worker.Time);
     private volatile ConnectorEntry _connector = config.Connectors[item.Connector];
     private volatile WorkStatus _status = new(isRestart ? WorkState.Restarting : WorkState.Unassigned, workerId);
+    private volatile Task _request = Task.CompletedTask;
     private ConnectorSetup? _setup;
     private long _nextDetailsMs = long.MinValue;
     private long _nextRecordsMs = services.Worker.Time.SteadyMs() + RecordsIntervalMs;
@@ -115,12 +122,23 @@ internal sealed class WorkRunner(WorkItem item, ClusterConfig config, TaskServic
         _changed.Set();
         var timeout = services.Worker.Config.Duration(WorkerKeys.ShutdownTimeoutMs);
         await Background.WhenEnded(_run.WaitAsync(timeout, Time));
+        // An operator who sets the timeout may depend on it, for example in a short grace period of a container.
+        var isDefault = !services.Worker.Config.Values.IsSet(WorkerKeys.ShutdownTimeoutMs);
+        if (isDefault && _request is { IsCompleted: false } request)
+        {
+            services.Worker.Logger.LogInformation("{Item} waits for the response to its last request", item);
+            await Background.WhenEnded(request.WaitAsync(MaxRequestWait - timeout, Time));
+            if (request.IsCompleted)
+                await Background.WhenEnded(_run.WaitAsync(timeout, Time));
+        }
         if (_run.IsCompleted)
             return;
         services.Worker.Logger.LogWarning("{Item} did not stop within task.shutdown.graceful.timeout.ms, so its latest offsets may not be committed", item);
         _ = Background.CancelAsync(Time, _aborting);
         await Background.WhenEnded(_run.WaitAsync(AbortTimeout, Time));
     }
+
+    public void DelayAbortFor(Task request) => _request = request;
 
     public void Report(WorkState state)
     {

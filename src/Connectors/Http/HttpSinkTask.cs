@@ -111,7 +111,9 @@ internal sealed class HttpSinkTask(SinkTaskContext context, HttpPlan plan) : Sin
         // With a slow server, the rest of the put would outlast task.shutdown.graceful.timeout.ms.
         context.Stopping.ThrowIfCancellationRequested();
         var first = batch[0];
-        var result = await _endpoint.SendAsync(first.Url, first.IsDelete ? null : Join(batch), cancellation);
+        var request = _endpoint.SendAsync(first.Url, first.IsDelete ? null : Join(batch), cancellation);
+        context.DelayAbortFor(request);
+        var result = await request;
         if (result.IsSuccess || (first.IsDelete && result.Status is 404 or 410))
         {
             foreach (var message in batch)
