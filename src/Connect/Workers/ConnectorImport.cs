@@ -106,6 +106,15 @@ internal sealed class ConnectorImport(Worker worker)
         return handover.Progress.Count == 0 || (written.Count > 0 && !written.Any(handover.Topics.ContainsKey));
     }
 
+    // The offsets cover all topics of a source connector, and its own would skip records in those that were copied.
+    private string DescribeRewoundTopics(string connector, Handover handover)
+    {
+        var kept = worker.Statuses.Current.TopicsOf(connector).Except(handover.Topics.Keys).ToList();
+        return kept.Count == 0
+            ? ""
+            : $" It has the copied offsets, so it repeats records in topics that were not copied: {Words.Names(kept)}.";
+    }
+
     private async Task ReplayAsync(HandedCopy copy, Action<StateEntry, long> apply, CancellationToken cancellation)
     {
         await foreach (var record in copy.ReadAsync(Client, cancellation))
@@ -158,8 +167,9 @@ internal sealed class ConnectorImport(Worker worker)
         if (!isSink)
             repeats += " If its source has discarded those, as PostgreSQL does, it fails and says so.";
         var resume = $"Run 'platform connectors resume {name}'";
+        var rewound = existing is null || isSink ? "" : DescribeRewoundTopics(name, handover);
         if (starts)
-            return $"The connector {name} continues. {repeats}";
+            return $"The connector {name} continues. {repeats}{rewound}";
         if (otherTopics.Count > 0)
         {
             return $"The connector {name} is stopped, because it reads topics that were not copied: "
@@ -169,7 +179,7 @@ internal sealed class ConnectorImport(Worker worker)
             return $"The connector {name} is stopped, because the link has no offsets of it. {resume} to start it.";
         return wasRunning
             ? $"The connector {name} is stopped, because it may still run in the source. {resume} once it has "
-                + $"stopped there. {repeats}"
-            : $"The connector {name} is stopped. {resume} to continue.";
+                + $"stopped there. {repeats}{rewound}"
+            : $"The connector {name} is stopped. {resume} to continue.{rewound}";
     }
 }

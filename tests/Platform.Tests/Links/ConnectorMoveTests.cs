@@ -102,6 +102,31 @@ public sealed class ConnectorMoveTests : IAsyncLifetime
         Assert.Equal(!rewinds, output.Contains("The connector source keeps its own offsets"));
     }
 
+    [Fact]
+    public async Task A_restore_of_one_topic_of_a_source_connector_names_the_others_that_get_records_again()
+    {
+        await _first.CreateTopicsAsync("others");
+        await _first.ConnectAsync("PUT source/config", new Dictionary<string, string>
+        {
+            ["connector.class"] = "DatagenConnector",
+            ["quickstart"] = "users",
+            ["kafka.topic"] = "others",
+            ["max.interval"] = "50",
+        });
+        await StopSourceAsync("others", copiedBefore: 0);
+        var patch = new Dictionary<string, string> { ["kafka.topic"] = "numbers" };
+        await _first.ConnectAsync("PATCH source/config", patch);
+        await _first.ConnectAsync("PUT source/resume");
+        await StopSourceAsync("numbers", copiedBefore: 0);
+        using var folder = new TemporaryDirectory();
+        await _first.RunAsync($"backup create {folder.Path}");
+        await _first.Admin.DeleteTopicsAsync(["numbers"]).ThrowIfAnyFailed();
+
+        var output = await _first.RunAsync($"backup restore {folder.Path} --exclude others");
+
+        Assert.Contains("so it repeats records in topics that were not copied: others.", output);
+    }
+
     private async Task LinkAsync(DevSite target)
     {
         await target.LinkToAsync(_first, "move");
