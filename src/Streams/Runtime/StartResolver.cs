@@ -166,7 +166,7 @@ internal sealed class StartResolver
     {
         var log = _task.Logs[input];
         var inputCase = CaseOf(input);
-        if (ResetOffsetOf(input) is { } reset && OffsetAfterReset(input, inputCase, reset) is { } accepted)
+        if (ResetOffsetOf(input, inputCase) is { } reset && OffsetAfterReset(input, inputCase, reset) is { } accepted)
             return accepted;
         var reached = ReachedOffsetOf(input);
         var compared = ExpectedRecordOf(input)?.Offset;
@@ -229,13 +229,15 @@ internal sealed class StartResolver
         : _last?.InputOffsetOf(NameOf(input));
 
     // Returns the group's offset if an operator has set it.
-    private long? ResetOffsetOf(TopicPartition input)
+    private long? ResetOffsetOf(TopicPartition input, InputCase inputCase)
     {
         if (!_task.History.GroupOffsets.TryGetValue(input, out var committed))
             return null;
+        var described = GroupCopyOf(input) is { } copy ? copy.InputOffsetOf(NameOf(input)) ?? committed.Offset : -1;
         // A link or a restore lowers an offset to the end that its partition has then, and keeps the metadata.
-        var copy = GroupCopyOf(input);
-        if (copy is not null && committed.Offset <= (copy.InputOffsetOf(NameOf(input)) ?? long.MaxValue))
+        // Only a task without state continues there, and only if the log lacks its position.
+        var acceptsLowered = !_feedsState && (inputCase is InputCase.Truncated or InputCase.Replaced);
+        if (committed.Offset == described || (committed.Offset < described && !acceptsLowered))
             return null;
         var log = _task.Logs[input];
         return Math.Min(Math.Max(committed.Offset, log.Start), log.End);
