@@ -50,6 +50,9 @@ internal sealed record Handover(
     /// <summary>A service that is deployed much later must not surprise its operator.</summary>
     private const int MaxStartDelayMs = 3_600_000;
 
+    /// <summary>By partition, where each topic ended at its failover. Producers may have written to it since.</summary>
+    public IReadOnlyDictionary<string, IReadOnlyList<long>>? FailoverEnds { get; init; }
+
     /// <summary>Whether connectors and webhooks start by themselves. A promotion leaves the source running.</summary>
     public bool StartsExternalWork(long nowMs) => IsFailover && nowMs - TimeMs < MaxStartDelayMs;
 

@@ -94,10 +94,17 @@ internal sealed class HandoverLog(AdminClient admin)
             var nowMs = admin.Cluster.Options.TimeProvider.GetUtcNow().ToUnixTimeMilliseconds();
             // With a slow clock, the handover would seem to be that of earlier topics, and would be repeated.
             var timeMs = Math.Max(nowMs, createdMs.Max() + 1);
-            var handover = new Handover(id, link.Name, service.Name, timeMs, isFailover, definitions, progress, topics);
+            var handover = new Handover(id, link.Name, service.Name, timeMs, isFailover, definitions, progress, topics)
+            {
+                FailoverEnds = service == LinkedService.Queries ? FailoverEndsOf(link) : null,
+            };
             await AppendAsync(new(id) { Handover = handover }, cancellation);
         }
     }
+
+    private static Dictionary<string, IReadOnlyList<long>> FailoverEndsOf(LinkStatus link) => link.Mirrors
+        .Where(mirror => IdlePeriodOf(mirror) != IdlePeriod.Always)
+        .ToDictionary(mirror => mirror.Topic.Name, mirror => mirror.Topic.SwitchOffsets);
 
     // After the promotion of some topics, the source's queries can still read them and write to them.
     private static IdlePeriod? IdlePeriodOf(MirrorStatus mirror) =>

@@ -76,7 +76,7 @@ internal sealed class CatalogImport(SqlEngine engine, Handover handover, ImportO
         var topics = TopicsOf(query, deployment);
         var hasPositions = handover.Topics.ContainsKey(PositionTopic.NameOf(deployment.ApplicationId));
         if (hasPositions && !handover.IsPlanned(topics))
-            await new FailoverOffsets(engine.Services.Admin, deployment).AlignAsync(logs, cancellation);
+            await new FailoverOffsets(engine.Services.Admin, handover, deployment).AlignAsync(logs, cancellation);
         if (handover.IsConsistent(topics))
         {
             await DeployAsync(query, deployment, cancellation);

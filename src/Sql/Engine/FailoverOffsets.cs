@@ -1,6 +1,7 @@
 using System.Text;
 using Platform.Client;
 using Platform.Client.Admin;
+using Platform.Operations.Copying;
 using Platform.Operations.Services;
 using Platform.Sql.Planning;
 using Platform.Streams.Runtime;
@@ -10,7 +11,7 @@ namespace Platform.Sql.Engine;
 /// <summary>Sets the group offsets of a query to the positions in its copied position topic.</summary>
 /// <remarks>A link copies groups and topics at different moments. After a failover, the group can have a reset that
 /// the query has already applied, or a commit whose records never arrived.</remarks>
-internal sealed class FailoverOffsets(AdminClient admin, QueryDeployment deployment)
+internal sealed class FailoverOffsets(AdminClient admin, Handover handover, QueryDeployment deployment)
 {
     private string Group => deployment.ApplicationId;
 
@@ -28,10 +29,12 @@ internal sealed class FailoverOffsets(AdminClient admin, QueryDeployment deploym
             foreach (var partition in owned)
             {
                 var reached = position.InputOffsetOf(NameOf(partition))!.Value;
+                var end = inputs.TryGetValue(partition, out var log) ? CopiedEndOf(partition, log) : long.MaxValue;
                 // An offset without metadata is a reset, which accepts the input that never arrived.
-                offsets[partition] = inputs.GetValueOrDefault(partition) is { } log && reached > log.End
-                    ? new(log.End)
-                    : new(reached, Metadata: metadata[NameOf(partition)]);
+                if (reached > end)
+                    offsets[partition] = new(end);
+                else if (!IsPendingSkip(copied.GetValueOrDefault(partition), reached))
+                    offsets[partition] = new(reached, Metadata: metadata[NameOf(partition)]);
             }
         }
         if (offsets.Count == 0)
@@ -43,6 +46,16 @@ internal sealed class FailoverOffsets(AdminClient admin, QueryDeployment deploym
     }
 
     private static string TextOf(ReadOnlyMemory<byte>? data) => Encoding.UTF8.GetString(data.GetValueOrDefault().Span);
+
+    private static bool IsPendingSkip(OffsetAndMetadata copied, long reached) =>
+        copied.Offset > reached && TaskPosition.Parse(copied.Metadata) is null;
+
+    // The end of a partition that was offline at the failover is unknown.
+    private long CopiedEndOf(TopicPartition input, LogRange log)
+    {
+        var ends = handover.FailoverEnds?.GetValueOrDefault(input.Topic) ?? [];
+        return input.Partition < ends.Count && ends[input.Partition] >= 0 ? ends[input.Partition] : log.End;
+    }
 
     private string NameOf(TopicPartition input) =>
         TaskPosition.NameOf(input, deployment.Keys == KeyPlacement.SingleTask);

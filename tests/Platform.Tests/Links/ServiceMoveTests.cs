@@ -2,6 +2,7 @@ using System.Text.Json.Nodes;
 using Platform.Client.Admin;
 using Platform.Operations.Copying;
 using Platform.Operations.Services;
+using Platform.Protocol;
 
 namespace Platform.Tests.Links;
 
@@ -115,6 +116,36 @@ public sealed class ServiceMoveTests : IAsyncLifetime
 
         Assert.Matches("The query CSAS_COPY_. continues", await _second.LinksAsync("failover move"));
 
+        await _second.ProduceAsync("clicks", ["""{"page":"a"}"""]);
+        await AssertResultsAsync(_second, clicks: 6);
+    }
+
+    [Fact]
+    public async Task A_reset_that_skips_a_record_of_a_paused_query_survives_the_failover()
+    {
+        await StartQueriesAsync();
+        await _first.SqlAsync("PAUSE ALL;");
+        await _first.ProduceAsync("clicks", ["""{"page":"skipped"}"""]);
+        var skip = new Dictionary<TopicPartition, OffsetAndMetadata> { [new("clicks", 0)] = new(6) };
+        var groups = (await _first.Admin.ListGroupsAsync()).Select(group => group.GroupId).ToList();
+        foreach (var group in groups)
+        {
+            await Eventually.SucceedAsync(
+                () => _first.Admin.AlterGroupOffsetsAsync(group, skip).ThrowIfAnyFailed(), _ => true);
+        }
+        await _second.LinkToAsync(_first, "move");
+        await UntilCopiedAsync(_second, "move");
+        await UntilIdleAsync();
+        foreach (var group in groups)
+        {
+            await Eventually.TrueAsync(async () =>
+                (await _second.Admin.ListGroupOffsetsAsync(group)).GetValueOrDefault(new("clicks", 0)).Offset == 6);
+        }
+        await _first.Process.KillAsync();
+
+        await _second.LinksAsync("failover move");
+
+        await _second.SqlAsync("RESUME ALL;");
         await _second.ProduceAsync("clicks", ["""{"page":"a"}"""]);
         await AssertResultsAsync(_second, clicks: 6);
     }
