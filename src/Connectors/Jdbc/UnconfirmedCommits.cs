@@ -9,6 +9,9 @@ internal sealed class UnconfirmedCommits(SinkTaskContext context, FieldHistory h
 {
     private const string Tag = " jdbc-unconfirmed:";
 
+    /// <summary>The note must fit into the metadata of an offset, next to the <see cref="FieldHistory"/>.</summary>
+    private const int MaxNotedRejections = 16;
+
     private readonly Dictionary<TopicPartition, Range> _ranges = [];
 
     /// <summary>Decides whether a transaction was committed, given some of its records. Null means unknown.</summary>
@@ -19,10 +22,11 @@ internal sealed class UnconfirmedCommits(SinkTaskContext context, FieldHistory h
     {
         if (committed.Metadata?.Split(Tag) is not [var rest, var note])
             return committed.Metadata;
-        if (note.Split(':') is [var transaction, var accepted, var end]
-            && long.TryParse(accepted, out var acceptedEnd) && long.TryParse(end, out var endOffset)
-            && committed.Offset < endOffset)
-            _ranges[partition] = new Range(transaction, committed.Offset, acceptedEnd, endOffset);
+        if (note.Split(':') is not [var transaction, var end, .. var rejected]
+            || !long.TryParse(end, out var endOffset) || committed.Offset >= endOffset)
+            return rest;
+        var offsets = Array.ConvertAll(rejected, text => long.TryParse(text, out var offset) ? offset : -1);
+        _ranges[partition] = new Range(transaction, committed.Offset, endOffset, offsets);
         return rest;
     }
 
@@ -35,8 +39,8 @@ internal sealed class UnconfirmedCommits(SinkTaskContext context, FieldHistory h
             bool IsRejected(long offset) => rejectedOffsets.Contains((offsets.Key, offset));
             var end = offsets.Last() + 1;
             var start = offsets.FirstOrDefault(offset => !IsRejected(offset), end);
-            var acceptedEnd = offsets.FirstOrDefault(offset => offset > start && IsRejected(offset), end);
-            _ranges[offsets.Key] = new Range(transaction, start, acceptedEnd, end);
+            var noted = offsets.Where(offset => offset > start && IsRejected(offset)).Take(MaxNotedRejections);
+            _ranges[offsets.Key] = new Range(transaction, start, end, [.. noted]);
         }
     }
 
@@ -123,17 +127,22 @@ internal sealed class UnconfirmedCommits(SinkTaskContext context, FieldHistory h
         return context.TryCommitAsync(starts, cancellation);
     }
 
-    /// <summary>The offsets that a transaction has written from one partition. The ends are exclusive.</summary>
+    /// <summary>The offsets that a transaction has written from one partition.</summary>
     /// <param name="Transaction">Its id.</param>
     /// <param name="Start">Its first accepted record, with which a successor starts.</param>
-    /// <param name="AcceptedEnd">The next rejected record. As a duplicate, it would look like a committed row.</param>
     /// <param name="End">The offset after its last record.</param>
-    private sealed record Range(string Transaction, long Start, long AcceptedEnd, long End)
+    /// <param name="Rejected">Its next rejected records. A duplicate among them looks like a committed row.</param>
+    private sealed record Range(string Transaction, long Start, long End, long[] Rejected)
     {
         public bool IsCommitted { get; set; }
 
-        public string Note => $"{Tag}{Transaction}:{AcceptedEnd}:{End}";
+        public string Note => $"{Tag}{Transaction}:{string.Join(':', Rejected.Prepend(End))}";
 
-        public bool HasAccepted(SinkRecord record) => record.Offset >= Start && record.Offset < AcceptedEnd;
+        /// <summary>False also if the list of rejected records is full before the record.</summary>
+        public bool HasAccepted(SinkRecord record)
+        {
+            var knownEnd = Rejected.Length < MaxNotedRejections ? End : Rejected[^1];
+            return record.Offset >= Start && record.Offset < knownEnd && !Rejected.Contains(record.Offset);
+        }
     }
 }
