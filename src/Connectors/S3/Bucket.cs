@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Net;
 using Amazon.Runtime;
 using Amazon.S3;
@@ -16,6 +17,9 @@ internal sealed class Bucket : IDisposable
     private readonly Config _config;
     private readonly string _name;
     private readonly TimeProvider _time;
+
+    /// <summary>By key. A claim outlives a failed attempt, because the store can still apply its request.</summary>
+    private readonly ConcurrentDictionary<string, NameClaim> _claims = [];
 
     private volatile Conditions _conditions;
 
@@ -45,31 +49,32 @@ internal sealed class Bucket : IDisposable
     public async Task PutAsync(
         string key, ArraySegment<byte> content, ObjectOwner owner, CancellationToken cancellation)
     {
-        if (_conditions == Conditions.Applied || owner.Rivals.Count == 0)
+        if (_conditions != Conditions.Applied && !_claims.ContainsKey(key) && owner.RivalsFor(key) is [_, ..] rivals)
         {
-            await WriteAsync(key, content, owner, cancellation);
-            return;
+            var claim = new NameClaim(this, key, owner);
+            await claim.AcquireAsync(rivals, cancellation);
+            _claims[key] = claim;
         }
-        var claim = new NameClaim(this, key, owner);
-        await claim.AcquireAsync(cancellation);
         try
         {
             await WriteAsync(key, content, owner, cancellation);
         }
-        // After a timeout, the store may still apply the request, so the claim must stay.
         catch (ConnectException error) when (error is not RetriableException)
         {
-            await claim.ReleaseAsync(cancellation);
+            await ReleaseAsync(key, cancellation);
             throw;
         }
-        await claim.ReleaseAsync(cancellation);
+        await ReleaseAsync(key, cancellation);
     }
 
-    public async Task PutEmptyAsync(string key, ObjectOwner owner, CancellationToken cancellation)
+    public async Task PutEmptyAsync(string key, ObjectOwner? owner, CancellationToken cancellation)
     {
         var request = PutRequest(key, new MemoryStream(), owner);
         await CallAsync("write", key, token => _client.PutObjectAsync(request, token), cancellation);
     }
+
+    public async Task<bool> HasOwnerAsync(string key, CancellationToken cancellation) =>
+        (await FindAsync(key, cancellation)).Existing?.Metadata[ObjectOwner.Header] is not null;
 
     public async Task<bool> ExistsAsync(string key, CancellationToken cancellation) =>
         (await FindAsync(key, cancellation)).Existing is not null;
@@ -142,10 +147,14 @@ internal sealed class Bucket : IDisposable
         await CallAsync("write", key, token => _client.PutObjectAsync(request, token), cancellation);
     }
 
-    private PutObjectRequest PutRequest(string key, Stream content, ObjectOwner owner)
+    private Task ReleaseAsync(string key, CancellationToken cancellation) =>
+        _claims.TryRemove(key, out var claim) ? claim.ReleaseAsync(cancellation) : Task.CompletedTask;
+
+    private PutObjectRequest PutRequest(string key, Stream content, ObjectOwner? owner)
     {
         var request = S3Objects.PutRequest(_name, key, content);
-        request.Metadata[ObjectOwner.Header] = owner.Id;
+        if (owner is not null)
+            request.Metadata[ObjectOwner.Header] = owner.Id;
         if (_config.Get(S3Keys.Encryption) is { } encryption)
             request.ServerSideEncryptionMethod = encryption;
         if (_config.Get(S3Keys.KmsKey) is { } kmsKey)

@@ -10,26 +10,26 @@ internal sealed class NameClaim(Bucket bucket, string key, ObjectOwner owner)
 {
     private const int DigestBytes = 12;
 
-    /// <summary>The other sinks of the Connect cluster that may write the topic to the same bucket.</summary>
-    public static List<string> RivalsOf(SinkTaskContext context, string topic)
+    /// <summary>The other sinks of the Connect cluster that may write records of the topic to a key.</summary>
+    public static List<string> RivalsFor(SinkTaskContext context, string topic, string key)
     {
         var bucket = context.Config.Get(S3Keys.Bucket);
         return
         [
             .. context.ConnectorConfigs
-                .Where(config => MayUseBucket(config, bucket) && MayRead(config, topic))
+                .Where(config => MayUseBucket(config, bucket) && MayRead(config, topic) && MayWrite(config, key))
                 .Select(config => config.GetValueOrDefault("name", ""))
                 .Where(name => name != context.Plugin.ConnectorName),
         ];
     }
 
     /// <exception cref="RetriableException">A rival is writing the name.</exception>
-    public async Task AcquireAsync(CancellationToken cancellation)
+    public async Task AcquireAsync(IEnumerable<string> rivals, CancellationToken cancellation)
     {
         await bucket.PutEmptyAsync(MarkerOf(owner.Connector), owner, cancellation);
-        foreach (var rival in owner.Rivals.Order(StringComparer.Ordinal))
+        foreach (var rival in rivals.Order(StringComparer.Ordinal))
         {
-            if (!await bucket.ExistsAsync(MarkerOf(rival), cancellation))
+            if (!await bucket.HasOwnerAsync(MarkerOf(rival), cancellation))
                 continue;
             // The object now shows its owner, so the marker of a rival that has crashed blocks nothing.
             if (await bucket.ExistsAsync(key, cancellation))
@@ -43,8 +43,12 @@ internal sealed class NameClaim(Bucket bucket, string key, ObjectOwner owner)
         }
     }
 
-    public Task ReleaseAsync(CancellationToken cancellation) =>
-        bucket.TryDeleteAsync(MarkerOf(owner.Connector), cancellation);
+    public async Task ReleaseAsync(CancellationToken cancellation)
+    {
+        // A marker without an owner claims nothing.
+        if (!await bucket.TryDeleteAsync(MarkerOf(owner.Connector), cancellation))
+            await bucket.PutEmptyAsync(MarkerOf(owner.Connector), owner: null, cancellation);
+    }
 
     private static bool MayUseBucket(IReadOnlyDictionary<string, string> config, string bucket) =>
         S3Keys.Bucket.Aliases.Append(S3Keys.Bucket.Name)
@@ -54,9 +58,17 @@ internal sealed class NameClaim(Bucket bucket, string key, ObjectOwner owner)
         !string.IsNullOrEmpty(config.GetValueOrDefault("topics.regex"))
         || config.GetValueOrDefault("topics", "").Split(',').Any(value => MayEqual(value, topic));
 
+    // Only Confluent's sink has a format.class. The keys of Aiven's start with a prefix and a template.
+    private static bool MayWrite(IReadOnlyDictionary<string, string> config, string key)
+    {
+        var prefix = config.ContainsKey("format.class")
+            ? S3Keys.RootOf(new Config(config))
+            : config.GetValueOrDefault("file.name.prefix", "").Trim().TrimStart('/').Split('{')[0];
+        return key.StartsWith(prefix, StringComparison.Ordinal) || prefix.Contains('$');
+    }
+
     // The configs of other connectors have unresolved variables.
-    private static bool MayEqual(string written, string value) =>
-        written.Trim() == value || written.Contains("${", StringComparison.Ordinal);
+    private static bool MayEqual(string written, string value) => written.Trim() == value || written.Contains('$');
 
     // Hive, Spark and Athena ignore names that start with an underscore.
     private string MarkerOf(string connector)

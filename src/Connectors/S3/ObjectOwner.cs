@@ -10,8 +10,8 @@ internal sealed record ObjectOwner(string Connector, Uuid TopicId, ConfigKey Pre
     /// <summary>Whether the upload repeats one of a release whose objects have no owner.</summary>
     public bool ReplacesUnowned { get; init; }
 
-    /// <summary>The connectors that may write the same names.</summary>
-    public IReadOnlyList<string> Rivals { get; init; } = [];
+    /// <summary>Returns the other connectors that may write a key now.</summary>
+    public required Func<string, List<string>> RivalsFor { get; init; }
 
     /// <summary>The value of the <see cref="Header"/>.</summary>
     public string Id => $"{TopicId}/{Uri.EscapeDataString(Connector)}";

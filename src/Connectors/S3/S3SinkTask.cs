@@ -161,7 +161,7 @@ internal sealed class S3SinkTask(SinkTaskContext context, SinkPlan plan) : SinkT
             var owner = new ObjectOwner(context.Plugin.ConnectorName, state.TopicId, plan.PrefixKey)
             {
                 ReplacesUnowned = intent.IsUnowned,
-                Rivals = NameClaim.RivalsOf(context, state.Partition.Topic),
+                RivalsFor = key => NameClaim.RivalsFor(context, state.Partition.Topic, key),
             };
             _uploads.Add(new Upload(state.Partition, batch, intent, owner));
             _bufferedBytes -= batch.Size;
