@@ -50,7 +50,9 @@ public sealed class MaintenanceTests
         var options = deployment.Options with { CacheBytes = 0 };
         var instance = deployment.Start(topology, options);
         await deployment.ProduceAsync(input, Keys, count: 1);
-        await deployment.CountsAsync(output, Keys, 1);
+        // The results precede their commit, which must not be the one that waits for the changelog.
+        await Eventually.EqualAsync(2L * Keys, async () =>
+            (await deployment.Admin.ListGroupOffsetsAsync(deployment.Id)).Sum(static one => one.Value.Offset));
         await cluster.AddBrokerAsync(2);
         var store = topology.Plan.Subtopologies.SelectMany(static part => part.StateNames).Single();
         await ReassignAsync(deployment, topology.Plan.ChangelogOf(store), broker: 2);
