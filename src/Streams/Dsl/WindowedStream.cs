@@ -50,7 +50,11 @@ public sealed class WindowedStream<TKey, TValue>
         var name = topology.Plan.NewName($"{kind}-{_windows.Size}", _stream.Step);
         var keys = topology.KeyCodec(_stream.KeySerde, name);
         var aggregates = topology.ValueCodec<TAggregate>(name);
-        var step = topology.Plan.Add(new Step<Windowed<TKey>, Change<TAggregate>>("windowed aggregate", _stream.Step) { StateName = name });
+        var step = topology.Plan.Add(new Step<Windowed<TKey>, Change<TAggregate>>("windowed aggregate", _stream.Step)
+        {
+            StateName = name,
+            IsWindowed = true,
+        });
         step.Connect = task =>
         {
             var context = task.ContextOf(step);

@@ -28,6 +28,10 @@ internal sealed class WorkerSession : ITaskOwner, IAsyncDisposable
     private readonly long _startedMs;
     private readonly Dictionary<TaskId, StreamTask> _tasks = [];
     private readonly List<StreamTask> _running = [];
+
+    /// <summary>Null after a change of the tasks.</summary>
+    private List<TaskGroup>? _groups;
+
     private long _nextCommitMs;
     private long _lastRecordMs;
     private bool _hasProcessed;
@@ -45,7 +49,8 @@ internal sealed class WorkerSession : ITaskOwner, IAsyncDisposable
         {
             FailsOutOfRange = true,
         };
-        var merges = app.Options.HasSingleTask || app.Plan.Subtopologies.Any(static part => part.Sources.Count > 1);
+        var merges = app.Options.HasSingleTask
+            || app.Plan.Subtopologies.Any(part => part.Sources.Count > 1 || app.Plan.FeedsWindows(part));
         _fetcher = new(merges ? InputFetcher.ForMerging(consumer) : consumer, app.Options.MaxTaskIdle);
         _changelogs = new(app.RestoreConsumerOptions);
         _writer = new(app, workerId, _environment, recovery)
@@ -100,6 +105,7 @@ internal sealed class WorkerSession : ITaskOwner, IAsyncDisposable
             await CommitAsync(cancellation);
         foreach (var task in revoked)
             await CloseAsync(task);
+        _groups = null;
         Task<CommitHistory>? history = null;
         foreach (var id in assignment.Active.Concat(assignment.Standby).Where(id => !_tasks.ContainsKey(id)))
         {
@@ -197,6 +203,7 @@ internal sealed class WorkerSession : ITaskOwner, IAsyncDisposable
             if (!_app.Globals.IsLoaded || !task.TryRun(_changelogs, _environment))
                 continue;
             _running.Add(task);
+            _groups = null;
             // The offsets were checked in these leader epochs, so the consumer detects any later truncation.
             var start = task.Start!;
             foreach (var input in task.Inputs)
@@ -210,17 +217,17 @@ internal sealed class WorkerSession : ITaskOwner, IAsyncDisposable
     // Returns true if a task has records left that it could process.
     private async Task<bool> ProcessAsync(CancellationToken cancellation)
     {
-        if (await _turns.RunAsync(_running, _committer.MaxPendingUpdates, cancellation) > 0)
+        var groups = _groups ??= TaskGroup.Of(_tasks.Values.Where(static task => task.IsActive), _app.Plan);
+        if (await _turns.RunAsync(groups, _committer.MaxPendingUpdates, cancellation) > 0)
         {
             _lastRecordMs = _app.Time.SteadyMs();
             _hasProcessed = true;
         }
-        var hasWork = false;
         foreach (var task in _running)
-        {
             task.Lag = task.Inputs.Sum(_fetcher.LagOf);
-            hasWork |= InputPartition.Earliest(task.Inputs) is not null;
-        }
+        var hasWork = false;
+        foreach (var group in groups)
+            hasWork |= InputPartition.Earliest(group.Inputs) is not null;
         return hasWork;
     }
 

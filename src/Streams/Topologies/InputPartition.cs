@@ -18,6 +18,8 @@ internal sealed class InputPartition(TopicPartition partition, TaskGraph graph)
 
     public TopicPartition Partition => partition;
 
+    public TaskGraph Graph => graph;
+
     /// <summary>Sees each record before it is processed.</summary>
     public RecordObserver? Observer { get; init; }
 

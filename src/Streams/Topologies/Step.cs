@@ -33,6 +33,9 @@ internal class Step(string description, params Step[] parents)
     /// <summary>Whether all inputs of the step must have the same number of partitions.</summary>
     public bool IsJoin { get; init; }
 
+    /// <summary>Whether the step aggregates windows, and so drops the records of those that have closed.</summary>
+    public bool IsWindowed { get; init; }
+
     /// <summary>Creates the operator in a task and attaches it to its parents.</summary>
     public Action<TaskGraph> Connect { get; set; } = static _ => { };
 

@@ -59,6 +59,11 @@ internal sealed class TopologyPlan(string applicationId)
         || (subtopology.Sinks.Any(static sink => sink.IsInternal)
             && Subtopologies.Any(static other => other.StateNames.Count > 0));
 
+    /// <summary>Whether a subtopology writes to a repartition topic that a windowed aggregation reads.</summary>
+    public bool FeedsWindows(Subtopology subtopology) => _steps.Where(static step => step.IsWindowed)
+        .SelectMany(static step => step.Inputs)
+        .Any(input => input.IsInternal && subtopology.Sinks.Any(sink => sink.Name == input.Name));
+
     /// <inheritdoc cref="Subtopology.ReliesOnPartitioningOf"/>
     public bool ReliesOnPartitioningOf(string topic) => Subtopologies.Any(part => part.ReliesOnPartitioningOf(topic));
 
