@@ -126,14 +126,15 @@ internal sealed class WorkRunner(WorkItem item, ClusterConfig config, TaskServic
         var isDefault = !services.Worker.Config.Values.IsSet(WorkerKeys.ShutdownTimeoutMs);
         if (isDefault && _request is { IsCompleted: false } request)
         {
-            services.Worker.Logger.LogInformation("{Item} waits for the response to its last request", item);
+            services.Worker.Logger.LogWarning("{Item} delays its stop until its last request has ended", item);
             await Background.WhenEnded(request.WaitAsync(MaxRequestWait - timeout, Time));
             if (request.IsCompleted)
                 await Background.WhenEnded(_run.WaitAsync(timeout, Time));
         }
         if (_run.IsCompleted)
             return;
-        services.Worker.Logger.LogWarning("{Item} did not stop within task.shutdown.graceful.timeout.ms, so its latest offsets may not be committed", item);
+        services.Worker.Logger.LogWarning("{Item} did not stop in time, so its latest records may be repeated. "
+            + "To wait longer, raise task.shutdown.graceful.timeout.ms", item);
         _ = Background.CancelAsync(Time, _aborting);
         await Background.WhenEnded(_run.WaitAsync(AbortTimeout, Time));
     }
