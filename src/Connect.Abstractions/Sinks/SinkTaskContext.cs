@@ -37,6 +37,10 @@ public abstract class SinkTaskContext(PluginContext plugin)
     public abstract ValueTask<IReadOnlyDictionary<TopicPartition, OffsetAndMetadata>> CommittedAsync(
         IReadOnlyCollection<TopicPartition> partitions, CancellationToken cancellation);
 
+    /// <summary>Reads the committed offset of another sink connector. It is the default if there is none.</summary>
+    internal virtual ValueTask<OffsetAndMetadata> CommittedByAsync(
+        string connector, TopicPartition partition, CancellationToken cancellation) => default;
+
     /// <summary>The id that tells a topic from an earlier one of the same name.</summary>
     internal virtual Uuid TopicIdOf(string topic) => Uuid.Zero;
 

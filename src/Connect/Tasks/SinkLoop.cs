@@ -103,6 +103,10 @@ internal sealed class SinkLoop(ConnectorSetup setup, IRunControl control, Retrie
 
     internal override void MarkProcessed(SinkRecord record) => _offsets.MoveTo(record.Origin, record.Offset + 1);
 
+    internal override ValueTask<OffsetAndMetadata> CommittedByAsync(
+        string connector, TopicPartition partition, CancellationToken cancellation) =>
+        _offsets.CommittedByAsync(control.Services.Configs.Current, connector, partition, cancellation);
+
     internal override Uuid TopicIdOf(string topic) => _consumer.TopicIdOf(topic);
 
     public override void Seek(TopicPartition partition, long offset) => _seeks[partition] = offset;

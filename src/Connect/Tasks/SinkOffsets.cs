@@ -1,6 +1,7 @@
 using Platform.Client.Admin;
 using Platform.Client.Consuming;
 using Platform.Connect.Configuration;
+using Platform.Connect.Herding;
 using Platform.Connect.Plugins;
 
 namespace Platform.Connect.Tasks;
@@ -36,6 +37,29 @@ internal sealed class SinkOffsets(
         var committed = await consumer.CommittedAsync(partitions, cancellation);
         return committed.ToDictionary(offset => offset.Key,
             offset => offset.Value with { Metadata = offset.Value.Metadata?.Split(ResetsTag)[0] });
+    }
+
+    /// <summary>Reads the offset of another connector with its task's metadata, or returns the default.</summary>
+    public async ValueTask<OffsetAndMetadata> CommittedByAsync(
+        ClusterConfig config, string connector, TopicPartition partition, CancellationToken cancellation)
+    {
+        if (config.Connectors.GetValueOrDefault(connector) is not { } entry)
+            return default;
+        try
+        {
+            var other = new ConnectorSetup(setup.Worker, WorkItem.ConnectorOf(connector), entry.Properties);
+            // The consumer's principal is the one that has access to the group.
+            var options = other.Clients.Consumer(other.Item);
+            await using var admin = new AdminClient(options);
+            var offsets = await admin.ListGroupOffsetsAsync(options.GroupId!, cancellation: cancellation);
+            var committed = offsets.GetValueOrDefault(partition);
+            return committed with { Metadata = committed.Metadata?.Split(ResetsTag)[0] };
+        }
+        catch (Exception error) when (error is ConfigException or KafkaException)
+        {
+            // A connector that cannot reach its own group uploads nothing, and must not stop this one.
+            return default;
+        }
     }
 
     public void Remove(IEnumerable<TopicPartition> partitions)

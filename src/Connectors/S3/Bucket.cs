@@ -10,7 +10,7 @@ namespace Platform.Connectors.S3;
 /// <summary>The requests to one bucket. The worker does the retries.</summary>
 internal sealed class Bucket : IDisposable
 {
-    private static readonly TimeSpan RequestTimeout = TimeSpan.FromMinutes(4);
+    public static readonly TimeSpan RequestTimeout = TimeSpan.FromMinutes(4);
 
     private readonly AmazonS3Client _client;
     private readonly AssumedRole? _role;
@@ -45,11 +45,14 @@ internal sealed class Bucket : IDisposable
         Unsupported,
     }
 
+    /// <summary>Whether the store is known to apply If-None-Match.</summary>
+    public bool HasConditionalWrites => _conditions == Conditions.Applied;
+
     /// <summary>Writes an object, unless that would replace the different content of another owner.</summary>
     public async Task PutAsync(
         string key, ArraySegment<byte> content, ObjectOwner owner, CancellationToken cancellation)
     {
-        if (_conditions != Conditions.Applied && !_claims.ContainsKey(key) && owner.RivalsFor(key) is [_, ..] rivals)
+        if (!HasConditionalWrites && !_claims.ContainsKey(key) && owner.RivalsFor(key) is [_, ..] rivals)
         {
             var claim = new NameClaim(this, key, owner);
             await claim.AcquireAsync(rivals, cancellation);

@@ -22,6 +22,9 @@ internal sealed class ObjectBatch(SinkPlan plan, SinkRecord first, long wallcloc
     /// <summary>The clock time that the names of all records use.</summary>
     public long WallclockMs => wallclockMs;
 
+    /// <summary>The keys of the objects up to their offsets.</summary>
+    public IEnumerable<string> KeyPrefixes => _objects.Keys.Select(name => name.Prefix);
+
     public int Count { get; private set; }
 
     public long Size { get; private set; }

@@ -10,6 +10,7 @@ namespace Platform.Connectors.S3;
 internal sealed class S3SinkTask(SinkTaskContext context, SinkPlan plan) : SinkTask
 {
     private readonly UploadWindow _uploads = new(context.Plugin);
+    private readonly EarlierUploads _earlierUploads = new(context);
     private readonly long _maxBytes = context.Config.Get(SinkPlan.BufferBytes);
     private readonly Dictionary<TopicPartition, PartitionState> _partitions = [];
 
@@ -153,6 +154,8 @@ internal sealed class S3SinkTask(SinkTaskContext context, SinkPlan plan) : SinkT
             // The offsets of a topic that was created again start over, and one commit cannot list both.
             while (_uploads.IsFull || _uploads.Of(state.Partition).Exists(earlier => earlier.Batch.End > batch.Start))
                 await FinishOldestAsync(cancellation);
+            if (state.Intent is null && !_uploads.HasConditionalWrites)
+                await _earlierUploads.CheckAsync(state.Partition, batch, cancellation);
             var intent = new UploadIntent(batch.End, batch.WallclockMs, state.Intent?.IsUnowned ?? false);
             // A commit that seems to fail may have been stored, so the batch must not grow from here on.
             state.Intents = [intent, .. state.Intents.Skip(1)];

@@ -25,6 +25,9 @@ internal sealed class UploadWindow(PluginContext context) : IAsyncDisposable
 
     public long Bytes { get; private set; }
 
+    /// <inheritdoc cref="Bucket.HasConditionalWrites"/>
+    public bool HasConditionalWrites => _bucket.HasConditionalWrites;
+
     public bool IsEmpty => _uploads.Count == 0;
 
     public bool IsFull => _uploads.Count >= _allowedCount || Bytes >= MaxBytes;
