@@ -29,10 +29,13 @@ internal sealed class FailoverOffsets(AdminClient admin, Handover handover, Quer
             foreach (var partition in owned)
             {
                 var reached = position.InputOffsetOf(NameOf(partition))!.Value;
-                var end = inputs.TryGetValue(partition, out var log) ? CopiedEndOf(partition, log) : long.MaxValue;
-                // An offset without metadata is a reset, which accepts the input that never arrived.
+                var log = inputs.GetValueOrDefault(partition);
+                // After an interrupted import, the query may already have committed in this cluster.
+                var isCopied = log is not null && position.IdOf(NameOf(partition)) != log.TopicId;
+                var end = isCopied ? CopiedEndOf(partition, log!) : long.MaxValue;
+                // This reset accepts the loss of the input that never arrived.
                 if (reached > end)
-                    offsets[partition] = new(end);
+                    offsets[partition] = new(end, Metadata: TaskPosition.FailoverReset);
                 else if (!IsPendingSkip(copied.GetValueOrDefault(partition), reached))
                     offsets[partition] = new(reached, Metadata: metadata[NameOf(partition)]);
             }

@@ -205,7 +205,8 @@ internal sealed class StartResolver
             case InputCase.New or InputCase.Emptied or InputCase.PositionLost:
                 return reset > 0 || log.End == 0 || !HasState ? reset : null;
             case InputCase.Truncated:
-                return reset > log.Start || reset == log.End || !_feedsState ? reset : null;
+                var isFailover = _task.History.GroupOffsets[input].Metadata == TaskPosition.FailoverReset;
+                return reset > log.Start || reset == log.End || !_feedsState || isFailover ? reset : null;
             default:
                 return MovePosition(input, ReachedOffsetOf(input)!.Value, reset);
         }

@@ -18,6 +18,9 @@ internal sealed class TaskPosition
     /// <summary>Covers this text and the formats of stores and repartition topics.</summary>
     public const int CurrentVersion = 1;
 
+    /// <summary>The metadata of a reset to the end that a mirror had at its failover.</summary>
+    public const string FailoverReset = "failover";
+
     private const string Prefix = "changelogs:";
     private const string OffsetPrefix = "at.";
     private const string IdPrefix = "id.";
