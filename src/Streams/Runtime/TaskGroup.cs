@@ -7,9 +7,12 @@ namespace Platform.Streams.Runtime;
 /// would close the windows for the records of the others.</remarks>
 internal sealed class TaskGroup(List<StreamTask> tasks)
 {
-    public IReadOnlyList<StreamTask> Tasks => tasks;
+    /// <summary>The next input of each task that has records, by timestamp. It lacks the selected task.</summary>
+    private readonly PriorityQueue<(StreamTask Task, InputPartition Input), long> _heads = new();
 
-    public InputPartition[] Inputs { get; } = [.. tasks.SelectMany(static task => task.Inputs)];
+    private StreamTask _selected = tasks[0];
+
+    public IReadOnlyList<StreamTask> Tasks => tasks;
 
     public bool IsStateful => tasks[0].Graph!.States.Count > 0;
 
@@ -37,5 +40,45 @@ internal sealed class TaskGroup(List<StreamTask> tasks)
         }
         groups.RemoveAll(static group => group.Exists(static task => task.Graph is null));
         return groups.ConvertAll(static group => new TaskGroup(group));
+    }
+
+    /// <summary>Selects the input with the earliest record. Null if there is none, or if one is still due.</summary>
+    public InputPartition? SelectFirst()
+    {
+        if (tasks.Count == 1)
+            return InputPartition.Earliest(_selected.Inputs);
+        _heads.Clear();
+        var isComplete = true;
+        foreach (var task in tasks)
+            isComplete &= TryAddHead(task);
+        return Select(isComplete);
+    }
+
+    /// <summary>Like <see cref="SelectFirst"/>, if only the selected input has changed since the last call.</summary>
+    public InputPartition? SelectNext() =>
+        tasks.Count == 1 ? InputPartition.Earliest(_selected.Inputs) : Select(TryAddHead(_selected));
+
+    // Returns false if the task waits for records. One that is at the end of its input delays no other task.
+    private bool TryAddHead(StreamTask task)
+    {
+        if (InputPartition.Earliest(task.Inputs) is not { } input)
+            return Array.TrueForAll(task.Inputs, static one => one.IsEmpty && one.IsFetchedToEnd);
+        _heads.Enqueue((task, input), input.HeadTimestamp);
+        return true;
+    }
+
+    private InputPartition? Select(bool isComplete)
+    {
+        if (_heads.Count == 0)
+            return null;
+        if (!isComplete)
+        {
+            foreach (var input in tasks.SelectMany(static task => task.Inputs))
+                input.AwaitIfUnfetched();
+            return null;
+        }
+        var head = _heads.Dequeue();
+        _selected = head.Task;
+        return head.Input;
     }
 }

@@ -59,7 +59,7 @@ internal sealed class TaskTurns(AppRuntime app, TaskEnvironment environment, Res
         var count = 0;
         var read = 0;
         while (count < maxRecords && writer.Filter.MarkedBytes < MaxOutputBytes
-            && InputPartition.Earliest(group.Inputs) is { } input)
+            && (count == 0 ? group.SelectFirst() : group.SelectNext()) is { } input)
         {
             var queuedBytes = input.QueuedBytes;
             input.ProcessNext();

@@ -227,7 +227,7 @@ internal sealed class WorkerSession : ITaskOwner, IAsyncDisposable
             task.Lag = task.Inputs.Sum(_fetcher.LagOf);
         var hasWork = false;
         foreach (var group in groups)
-            hasWork |= InputPartition.Earliest(group.Inputs) is not null;
+            hasWork |= group.SelectFirst() is not null;
         return hasWork;
     }
 

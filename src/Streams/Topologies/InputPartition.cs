@@ -94,6 +94,9 @@ internal sealed class InputPartition(TopicPartition partition, TaskGraph graph)
         return EarlierOf(earliest, candidate);
     }
 
+    /// <summary>Notes that the records of another task wait for those that a broker still has.</summary>
+    public void AwaitIfUnfetched() => IsAwaited |= IsEmpty && !IsFetchedToEnd;
+
     public void Add(in RawRecord record)
     {
         IsAwaited = false;

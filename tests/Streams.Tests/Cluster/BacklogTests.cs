@@ -6,11 +6,14 @@ public sealed class BacklogTests(StreamsBroker broker) : IClassFixture<StreamsBr
     private const int Records = 30_000;
     private const int RecordsPerWindow = 1_000;
 
-    [Fact]
-    public async Task No_record_is_late_for_a_window_behind_a_repartition_topic()
+    // A topology without a join or a merge does not wait for a partition that is at its end.
+    [Theory]
+    [InlineData(3, 0)]
+    [InlineData(12, 3_600)]
+    public async Task No_record_is_late_for_a_window_behind_a_repartition_topic(int partitions, int maxIdleSeconds)
     {
         await using var deployment = new Deployment(broker.BootstrapServers);
-        var input = await deployment.CreateTopicAsync("in");
+        var input = await deployment.CreateTopicAsync("in", partitions);
         var output = await deployment.CreateTopicAsync("out", partitions: 1);
         var firstMs = (DateTimeOffset.UtcNow.ToUnixTimeSeconds() - 3_600) * 1_000;
         await deployment.ProduceAsync(
@@ -19,8 +22,9 @@ public sealed class BacklogTests(StreamsBroker broker) : IClassFixture<StreamsBr
         topology.Stream<string, string>(input).GroupBy(static value => value)
             .Tumbling(TimeSpan.FromMilliseconds(RecordsPerWindow), TimeSpan.Zero).Count()
             .ToStream().SelectKey(static (window, _) => $"{window.Start}").To(output);
+        var options = deployment.Options with { MaxTaskIdle = TimeSpan.FromSeconds(maxIdleSeconds) };
 
-        var instance = deployment.Start(topology);
+        var instance = deployment.Start(topology, options);
 
         var last = $"{firstMs + Records}";
         var counts = await deployment.ReadUntilAsync<long>(output, rows => rows.Exists(row => row.Key == last));
