@@ -13,6 +13,10 @@ internal sealed class SinkOffsets(
     /// <summary>Follows the task's own metadata. The commit that passes a gap thus also stores its warning.</summary>
     private const string ResetsTag = " offset-resets:";
 
+    /// <summary>The task does not poll while it reads the offsets of another connector.</summary>
+    private static readonly TimeSpan OtherGroupTimeout = TimeSpan.FromSeconds(5);
+
+    private readonly HashSet<string> _unreachableConnectors = [];
     private readonly HashSet<TopicPartition> _owned = [];
     private readonly Dictionary<TopicPartition, long> _processed = [];
     private readonly Dictionary<TopicPartition, long> _committed = [];
@@ -43,7 +47,7 @@ internal sealed class SinkOffsets(
     public async ValueTask<OffsetAndMetadata> CommittedByAsync(
         ClusterConfig config, string connector, TopicPartition partition, CancellationToken cancellation)
     {
-        if (config.Connectors.GetValueOrDefault(connector) is not { } entry)
+        if (!config.Connectors.TryGetValue(connector, out var entry) || _unreachableConnectors.Contains(connector))
             return default;
         try
         {
@@ -51,13 +55,15 @@ internal sealed class SinkOffsets(
             // The consumer's principal is the one that has access to the group.
             var options = other.Clients.Consumer(other.Item);
             await using var admin = new AdminClient(options);
-            var offsets = await admin.ListGroupOffsetsAsync(options.GroupId!, cancellation: cancellation);
+            var offsets = await admin.ListGroupOffsetsAsync(options.GroupId!, cancellation: cancellation)
+                .WaitAsync(OtherGroupTimeout, setup.Worker.Time, cancellation);
             var committed = offsets.GetValueOrDefault(partition);
             return committed with { Metadata = committed.Metadata?.Split(ResetsTag)[0] };
         }
-        catch (Exception error) when (error is ConfigException or KafkaException)
+        catch (Exception error) when (error is ConfigException or KafkaException or TimeoutException)
         {
             // A connector that cannot reach its own group uploads nothing, and must not stop this one.
+            _unreachableConnectors.Add(connector);
             return default;
         }
     }

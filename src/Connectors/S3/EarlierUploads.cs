@@ -12,7 +12,7 @@ internal sealed class EarlierUploads(SinkTaskContext context)
     /// <summary>The offset after the uploads that were running at the first check, or 0 once they have ended.</summary>
     private readonly Dictionary<(string Rival, TopicPartition Partition), long> _ends = [];
 
-    /// <summary>Call it before the batch has an intent, so that two tasks never wait for each other.</summary>
+    /// <summary>Call it before the batch has an intent, so that the rival does not wait for this batch.</summary>
     /// <exception cref="RetriableException">Such an upload may have a name of the batch.</exception>
     public async ValueTask CheckAsync(TopicPartition partition, ObjectBatch batch, CancellationToken cancellation)
     {
