@@ -13,6 +13,9 @@ public sealed class SkewedInputTests
     private const int Seeds = 45;
     private const long LastTime = 1_000_000_000_000;
 
+    /// <summary>The times that a history stores even after all its rows have expired.</summary>
+    private const int BookkeepingEntries = 4;
+
     [Theory]
     [InlineData("session", true)]
     [InlineData("sliding", true)]
@@ -48,6 +51,41 @@ public sealed class SkewedInputTests
                     skewed.Commit(random.Next(4));
             }
             Assert.Equal($"seed {seed}: {sorted.Finish()}", $"seed {seed}: {skewed.Finish()}");
+        }
+    }
+
+    [Fact]
+    public void A_stream_that_lags_behind_its_table_finds_the_rows_of_its_time()
+    {
+        var topology = new Topology("skew");
+        topology.Stream<string, string>("left").Repartition(partitions: 1)
+            .LeftJoin(topology.Table<string, string>("right"), static (record, row) => $"{record}+{row}").To("out");
+        for (var seed = 0; seed < Seeds; seed++)
+        {
+            var random = new Random(seed);
+            Input Next(string topic, int index) => new(topic, $"k{random.Next(3)}", $"{index}", 1 + random.Next(400));
+            var rows = Enumerable.Range(0, 3).Select(static key => new Input("right", $"k{key}", "first", 0))
+                .Concat(Enumerable.Range(0, 100).Select(index => Next("right", index)))
+                .OrderBy(static row => row.Time).ToList();
+            var records = Enumerable.Range(0, 100).Select(index => Next("left", index)).ToList();
+            var sorted = new Run(topology, isHeld: false);
+            rows.Concat(records).OrderBy(static input => input.Time).ToList().ForEach(sorted.Write);
+            var skewed = new Run(topology, isHeld: true);
+            var table = new Queue<Input>(rows);
+            var backlog = records.OrderBy(record => record.Time + random.Next(100)).ToList();
+            for (; backlog.Count > 0; backlog.RemoveAt(0))
+            {
+                while (table.TryPeek(out var row) && (row.Time <= backlog[0].Time || random.Next(3) > 0))
+                    skewed.Write(table.Dequeue());
+                if (random.Next(10) == 0)
+                    skewed.Advance(backlog.Min(static record => record.Time));
+                if (random.Next(6) == 0)
+                    skewed.Commit(random.Next(4));
+                skewed.Write(backlog[0]);
+            }
+            table.ToList().ForEach(skewed.Write);
+            Assert.Equal($"seed {seed}: {sorted.Finish()}", $"seed {seed}: {skewed.Finish()}");
+            Assert.InRange(skewed.StoredEntries - sorted.StoredEntries, 0, BookkeepingEntries);
         }
     }
 
@@ -94,6 +132,8 @@ public sealed class SkewedInputTests
             _task = Start();
         }
 
+        public int StoredEntries => _stores.Values.Sum(static store => store.Scan([], [byte.MaxValue]).Count());
+
         public void Write(Input input) => _task.Process(new RawRecord(new TopicPartition(input.Topic, 0), _offset++,
             input.Time, Encoding.UTF8.GetBytes(input.Key), Encoding.UTF8.GetBytes(input.Value), default));
 
@@ -137,7 +177,7 @@ public sealed class SkewedInputTests
             {
                 OpenGlobalStore = StoreOf,
                 Counters = _counters,
-                UsesWatermarks = _isHeld,
+                Flow = _isHeld ? new Dataflow(new(_topology.Plan, false, 0), UpstreamApps.None) : null,
             };
             return new(_topology.Plan, environment, StoreOf, _output.Add);
         }

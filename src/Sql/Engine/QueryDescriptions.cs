@@ -24,8 +24,7 @@ internal sealed class QueryDescriptions(SqlEngine engine, ServiceState state, Sq
         {
             if (query.Kind == QueryKind.SourceTable || query.Sink.Topic != topic)
                 continue;
-            var states = (await StatusesOfAsync(query, cancellation)).Values.Select(static status => status.State);
-            if (states.FirstOrDefault(static one => one is QueryStatus.Error or QueryStatus.Paused) is { } stopped)
+            if (await StoppedStateOfAsync(query, cancellation) is { } stopped)
                 return $"The result may be stale, because the query {query.Id} is in the state {stopped}.";
         }
         return null;
@@ -157,6 +156,8 @@ internal sealed class QueryDescriptions(SqlEngine engine, ServiceState state, Sq
         description["warning"] = statuses.Values.Select(static status => status.Warning).FirstOrDefault(static warning => warning is not null);
         if (query.IsPaused && deployment.Hold is { } hold)
             description["warning"] = hold;
+        if (!query.IsPaused)
+            description["warning"] ??= await WhyWaitingAsync(query, cancellation);
         description["lastRecordError"] = statuses.Values.Select(static status => status.LastRecordError).FirstOrDefault(static error => error is not null);
         description["queryErrors"] = Entities.ArrayOf(statuses.Values.Select(static status => status.Failure).OfType<string>().Distinct()
             .Select(static failure => new JsonObject { ["errorMessage"] = failure, ["type"] = "UNKNOWN" }));
@@ -173,6 +174,25 @@ internal sealed class QueryDescriptions(SqlEngine engine, ServiceState state, Sq
             && await GroupLagAsync(deployment, cancellation) is { } lag)
             metrics["lag"] = lag;
         return description;
+    }
+
+    private async Task<string?> WhyWaitingAsync(QueryDefinition query, CancellationToken cancellation)
+    {
+        foreach (var writer in new UpstreamQueries(query, state).Queries)
+        {
+            if (await StoppedStateOfAsync(writer, cancellation) is { } stopped)
+            {
+                return $"Results can be delayed, because the query {writer.Id} computes their input and is in the "
+                    + $"state {stopped}. They continue when that query runs again or is terminated.";
+            }
+        }
+        return null;
+    }
+
+    private async Task<string?> StoppedStateOfAsync(QueryDefinition query, CancellationToken cancellation)
+    {
+        var states = (await StatusesOfAsync(query, cancellation)).Values.Select(static status => status.State);
+        return states.FirstOrDefault(static one => one is QueryStatus.Error or QueryStatus.Paused);
     }
 
     private async Task<long?> GroupLagAsync(QueryDeployment deployment, CancellationToken cancellation)

@@ -38,11 +38,11 @@ internal sealed class QuerySupervisor(EngineServices services, ServerList server
             var wanted = state.Catalog.Queries.Values
                 .Where(query => !_isDisposed && !query.IsPaused && ServersOf(query, state.Deployments[query.Id]).Contains(servers.Self))
                 .ToDictionary(static query => query.Id);
-            var obsolete = _running.Values.Where(query => !ReferenceEquals(wanted.GetValueOrDefault(query.Definition.Id), query.Definition)).ToList();
+            var obsolete = _running.Values.Where(query => IsObsolete(query, wanted, state)).ToList();
             obsolete.ForEach(query => _running.TryRemove(query.Definition.Id, out _));
             await Task.WhenAll(obsolete.Select(static query => query.DisposeAsync().AsTask()));
             foreach (var query in wanted.Values.Where(query => !_running.ContainsKey(query.Id)))
-                _running[query.Id] = new RunningQuery(services, query, state.Deployments[query.Id]);
+                _running[query.Id] = new(services, query, state.Deployments[query.Id], new(query, state));
             foreach (var application in state.RetiredApplications.Where(application => !_isDisposed && _cleaned.Add(application)))
                 services.State.DeleteApplication(application);
         }
@@ -75,6 +75,11 @@ internal sealed class QuerySupervisor(EngineServices services, ServerList server
         _isDisposed = true;
         await Background.WhenEnded(ReconcileAsync());
     }
+
+    private static bool IsObsolete(
+        RunningQuery query, Dictionary<string, QueryDefinition> wanted, ServiceState state) =>
+        !ReferenceEquals(wanted.GetValueOrDefault(query.Definition.Id), query.Definition)
+        || !query.Upstream.HasSameApplications(new(query.Definition, state));
 
     private static bool IsInternalTopicOf(string application, string topic) => topic.StartsWith($"{application}-", StringComparison.Ordinal)
         && (topic.EndsWith("-changelog", StringComparison.Ordinal) || topic.EndsWith("-repartition", StringComparison.Ordinal));

@@ -31,8 +31,10 @@ internal sealed class RunningQuery : IAsyncDisposable
     /// <summary>The failed rows that were dropped, because the sink's format cannot hold them.</summary>
     private long _unwritableRows;
 
-    public RunningQuery(EngineServices services, QueryDefinition definition, QueryDeployment deployment)
+    public RunningQuery(
+        EngineServices services, QueryDefinition definition, QueryDeployment deployment, UpstreamQueries upstream)
     {
+        Upstream = upstream;
         _services = services;
         _settings = SqlSettings.Restore(definition.Settings);
         Definition = definition;
@@ -50,6 +52,8 @@ internal sealed class RunningQuery : IAsyncDisposable
     public QueryDefinition Definition { get; }
 
     public QueryDeployment Deployment { get; }
+
+    public UpstreamQueries Upstream { get; }
 
     /// <summary>The error that stopped the query or that it keeps retrying, until it makes progress again.</summary>
     public string? Failure
@@ -158,6 +162,7 @@ internal sealed class RunningQuery : IAsyncDisposable
         {
             Origin = new(Deployment.StartOffsetsByPartition(), Deployment.PositionTopicId),
             HasSingleTask = Deployment.Keys == KeyPlacement.SingleTask,
+            Upstream = Upstream.Compile(_services),
             TopicsInWriteOrder = MovedKeys.TopicsInWriteOrder(query.Plan),
             OnWarning = warning => _positionWarning = warning,
             OnSkippedRecord = record =>

@@ -82,12 +82,26 @@ public sealed partial class KStream<TKey, TValue>
         var name = Plan.NewName("lookup", left, table.Step);
         var keys = Topology.KeyCodec(table.KeySerde, name);
         var values = Topology.ValueCodec<TRight>(name);
-        var step = Plan.Add(new Step<TKey, TResult>("stream-table join", left, table.Step) { StateName = name, IsJoin = true });
+        var step = Plan.Add(new Step<TKey, TResult>("stream-table join", left, table.Step)
+        {
+            StateName = name,
+            IsJoin = true,
+            LookupTable = table.Step,
+        });
         step.Connect = task =>
         {
-            var joiner = new StreamTableJoin<TKey, TValue, TRight, TResult>(task.ContextOf(step), kind, keys, values, join, task.OutletOf(step));
-            task.OutletOf(left).Add(joiner.ProcessStream);
-            task.OutletOf(table.Step).Add(joiner.ProcessTable);
+            var context = task.ContextOf(step, RowHistory<TKey, TRight>.ClockSection);
+            var output = task.OutletOf(step);
+            var joiner = new StreamTableJoin<TKey, TValue, TRight, TResult>(context, kind, keys, values, join, output);
+            var canLag = task.Environment.Flow is { } flow && step.TriggerInputs.Any(flow.IsRelayed);
+            task.OutletOf(left).Add(
+                (in record) => joiner.ProcessStream(record, Math.Max(record.Timestamp, task.PartitionTime)));
+            task.OutletOf(table.Step).Add((in record) =>
+            {
+                // One row in the far future would expire the history of all later updates.
+                var isPlausible = record.Timestamp <= task.Environment.MaxTimestamp;
+                joiner.ProcessTable(record, isAhead: isPlausible && (canLag || task.HasOvertaken));
+            });
         };
         return new(Topology, step, table.KeySerde);
     }

@@ -40,6 +40,6 @@ internal sealed class ProcessingCounters
 /// <param name="CoalescesUpdates">Whether a table sends only the last update of each key before a commit.</param>
 internal sealed record OperatorContext(OperatorState State, ProcessingCounters Counters, bool CoalescesUpdates)
 {
-    /// <summary>The clock of a windowed operator that has a watermark.</summary>
+    /// <summary>The clock of an operator that has a watermark.</summary>
     public StreamClock? Clock { get; init; }
 }

@@ -2,14 +2,13 @@ using Platform.Streams.State;
 
 namespace Platform.Streams.Operators;
 
-/// <summary>The stream time of a windowed operator in one task.</summary>
+/// <summary>The stream time of an operator in one task.</summary>
 /// <remarks>
 /// It normally follows the records. Behind a repartition topic, the records of several source partitions arrive in any
 /// order, so there it advances only up to a watermark (ADR 49).
 /// </remarks>
 internal sealed class StreamClock
 {
-    private const byte Section = 0;
     private const byte LatestPart = 1;
 
     private readonly StoredNumber _time;
@@ -20,15 +19,16 @@ internal sealed class StreamClock
     private readonly Func<long>? _partitionTime;
     private Func<long> _closeWindows = static () => long.MaxValue;
 
-    /// <param name="state">The operator's state, whose first section the clock uses.</param>
+    /// <param name="state">The operator's state.</param>
     /// <param name="partitionTime">
     /// Returns the partition time at the source of the current record if that record is out of order there, or else
     /// -1. A clock without this function has no watermark.
     /// </param>
-    public StreamClock(OperatorState state, Func<long>? partitionTime = null)
+    /// <param name="section">The section of the state that the clock uses.</param>
+    public StreamClock(OperatorState state, Func<long>? partitionTime = null, byte section = 0)
     {
-        _time = new StoredNumber(state, Section);
-        _latest = partitionTime is null ? _time : new StoredNumber(state, Section, LatestPart);
+        _time = new StoredNumber(state, section);
+        _latest = partitionTime is null ? _time : new StoredNumber(state, section, LatestPart);
         _partitionTime = partitionTime;
     }
 

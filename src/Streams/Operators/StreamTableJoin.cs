@@ -3,7 +3,7 @@ using Platform.Streams.State;
 
 namespace Platform.Streams.Operators;
 
-/// <summary>Joins each record of a stream with the current row of a table. A change of the table alone yields no result.</summary>
+/// <summary>Joins each record of a stream with a table's row. An update of the table yields no result.</summary>
 internal sealed class StreamTableJoin<TKey, TLeft, TRight, TResult>(
     OperatorContext context, JoinKind kind, Codec<TKey> keys, Codec<TRight> values, Func<TLeft, TRight?, TResult> join, Outlet<TKey, TResult> output)
 {
@@ -11,15 +11,34 @@ internal sealed class StreamTableJoin<TKey, TLeft, TRight, TResult>(
 
     private readonly KeyValueStore<TKey, TRight> _table = new(context.State, TableSection, keys, values);
 
-    public void ProcessStream(in StreamRecord<TKey, TLeft> record)
+    /// <summary>Null if the task merges both sides by timestamp, so that the table is never ahead.</summary>
+    private readonly RowHistory<TKey, TRight>? _history =
+        context.Clock is { } clock ? new(context.State, clock, keys, values) : null;
+
+    /// <param name="record">The record.</param>
+    /// <param name="time">The time that its source partition has reached.</param>
+    public void ProcessStream(in StreamRecord<TKey, TLeft> record, long time)
     {
         if (record.IsTombstone)
             return;
-        var right = record.Key is null ? default : values.Copy(_table.Find(record.Key).Value);
+        var right = record.Key is null ? default : values.Copy(Find(record.Key, time));
         if (right.HasValue || kind == JoinKind.Left)
             output.Forward(record.WithValue(join(record.Value, right.Value)));
     }
 
-    public void ProcessTable(in StreamRecord<TKey, Change<TRight>> record) =>
-        _table.Set(_table.Find(record.Key), values.Copy(record.Value.New), record.Timestamp);
+    /// <param name="record">The update.</param>
+    /// <param name="isAhead">Whether the stream may have earlier records that are not processed yet.</param>
+    public void ProcessTable(in StreamRecord<TKey, Change<TRight>> record, bool isAhead)
+    {
+        var row = _table.Find(record.Key);
+        if (isAhead)
+            _history?.Add(row, record.Timestamp);
+        _table.Set(row, values.Copy(record.Value.New), record.Timestamp);
+    }
+
+    private Optional<TRight> Find(TKey key, long time)
+    {
+        var row = _table.Find(key);
+        return _history is null ? row.Value : _history.ValueAt(row, time);
+    }
 }

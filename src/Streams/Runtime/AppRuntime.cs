@@ -27,6 +27,8 @@ internal sealed class AppRuntime : IAsyncDisposable
         Records = new RecordLookup(Admin.Cluster);
         Globals = new GlobalTables(this);
         WrittenTopics = new WrittenTopics(this);
+        Flow = new Dataflow(new(plan, options.HasSingleTask, options.CommitIntervalMs), options.Upstream);
+        MixedTopics = new MixedTopics(this);
     }
 
     public TopologyPlan Plan { get; }
@@ -46,6 +48,10 @@ internal sealed class AppRuntime : IAsyncDisposable
     public GlobalTables Globals { get; }
 
     public WrittenTopics WrittenTopics { get; }
+
+    public Dataflow Flow { get; }
+
+    public MixedTopics MixedTopics { get; }
 
     public TimeProvider Time => Options.Client.TimeProvider;
 
@@ -83,8 +89,14 @@ internal sealed class AppRuntime : IAsyncDisposable
             Warn($"The topic {PositionTopic.NameOf(Plan.ApplicationId)} cannot be created, so the input position "
                 + "expires with the group's offsets. Grant CREATE, READ and WRITE on it.");
         }
-        await WrittenTopics.RefreshAsync(cancellation);
+        await RefreshTopicsAsync(cancellation);
         return layout;
+    }
+
+    public async Task RefreshTopicsAsync(CancellationToken cancellation)
+    {
+        await WrittenTopics.RefreshAsync(cancellation);
+        await MixedTopics.RefreshAsync(cancellation);
     }
 
     public void Warn(string message)
@@ -98,7 +110,7 @@ internal sealed class AppRuntime : IAsyncDisposable
         OpenGlobalStore = Globals.Open,
         Counters = Counters,
         CoalescesUpdates = Options.CacheBytes > 0,
-        UsesWatermarks = true,
+        Flow = Flow,
         OnSkipped = OnSkipped,
         OnRejected = Options.OnRejectedResult,
         Limits = WrittenTopics.Limits,

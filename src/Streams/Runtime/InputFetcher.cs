@@ -55,6 +55,10 @@ internal sealed class InputFetcher(ConsumerOptions options, TimeSpan maxIdle = d
     /// <summary>The offset to commit. It is beyond the transaction markers that follow the last processed record.</summary>
     public long? NextOffsetOf(InputPartition input) => input.HeadOffset ?? _consumer.Position(input.Partition);
 
+    /// <summary>The end of the partition at the last fetch.</summary>
+    public long EndOffsetOf(InputPartition input) =>
+        Math.Max(_consumer.ReadableEnd(input.Partition) ?? 0, _consumer.Position(input.Partition) ?? 0);
+
     public long LagOf(InputPartition input) => Math.Max(0, (_consumer.ReadableEnd(input.Partition) - NextOffsetOf(input)) ?? 0);
 
     /// <exception cref="KafkaException">A partition cannot be read, or was replaced or truncated.</exception>
@@ -94,7 +98,7 @@ internal sealed class InputFetcher(ConsumerOptions options, TimeSpan maxIdle = d
             var index = (first + step) % _inputs.Count;
             var input = _inputs[index];
             var others = queued - input.QueuedBytes;
-            while (input.QueuedBytes < share && (queued < Budget || input.IsAwaited) && DecodeBatch(input))
+            while (input.QueuedBytes < share && (queued < Budget || input.MustBeRead) && DecodeBatch(input))
             {
                 queued = others + input.QueuedBytes;
                 hasDecoded = true;
@@ -123,7 +127,7 @@ internal sealed class InputFetcher(ConsumerOptions options, TimeSpan maxIdle = d
         foreach (var input in _inputs)
         {
             // A partition at its end is fetched further, because a merge would otherwise miss its new records.
-            var mustPause = isFull && !input.IsAwaited && !input.IsFetchedToEnd;
+            var mustPause = isFull && !input.MustBeRead && !input.IsFetchedToEnd;
             if (mustPause && _paused.Add(input.Partition))
                 _consumer.Pause([input.Partition]);
             if (!mustPause && _paused.Remove(input.Partition))

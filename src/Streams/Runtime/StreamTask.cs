@@ -100,7 +100,10 @@ internal sealed class StreamTask
             TopicId = Uuid.Parse(Start.Logs[input.Key].TopicId),
             FeedsState = _app.Plan.FeedsState(Subtopology),
             KeepsWriteOrder = _app.Options.TopicsInWriteOrder.Contains(input.Key.Topic),
-            PartitionTime = _app.Plan.FeedsWatermark(input.Key.Topic) ? PartitionTimeOf(input.Key) : null,
+            PartitionTime = PartitionTimeOf(input.Key),
+            DecidesLateness = () => DecidesLateness(input.Key.Topic),
+            Gates = GatesOf(input.Key.Topic),
+            FeedsAwaitedTable = _app.Flow.FeedsAwaitedTable(input.Key.Topic),
             LastFetched = Start.RecordOf(input.Key),
             Observer = ObserverOf(input.Key),
         })];
@@ -124,12 +127,12 @@ internal sealed class StreamTask
         {
             position.SetInputOffset(NameOf(input.Partition), offsetOf(input));
             position.SetFingerprint(NameOf(input.Partition), input.Fingerprint);
-            if (!input.IsInternal && input.PartitionTime is { } time)
-                position.SetPartitionTime(NameOf(input.Partition), time);
+            if (!input.IsInternal)
+                position.SetPartitionTime(NameOf(input.Partition), input.PartitionTime);
         }
         foreach (var (step, clock) in Graph!.Clocks)
         {
-            if (clock.IsHeld)
+            if (step.IsWindowed && clock.IsHeld)
                 position.SetHeldTime(step.StateName!, clock.Time, clock.LatestTimestamp);
         }
         // A changelog has only one writer, so its offset and its last record expose a deletion.
@@ -156,6 +159,14 @@ internal sealed class StreamTask
         var position = commit.Offset == Start.Inputs[input] ? TaskPosition.Parse(commit.Metadata) : null;
         return position?.PartitionTimeOf(NameOf(input)) ?? -1;
     }
+
+    private bool DecidesLateness(string topic) => _app.Flow.FeedsWatermark(topic) && !_app.MixedTopics.Contains(topic);
+
+    private TableGate[] GatesOf(string topic) =>
+    [
+        .. _app.Flow.WaitingJoins.Where(join => join.TriggerInputs.Any(input => input.Name == topic))
+            .Select(static join => new TableGate(join)),
+    ];
 
     private RecordObserver? ObserverOf(TopicPartition input)
     {

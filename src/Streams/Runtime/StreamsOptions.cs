@@ -108,6 +108,9 @@ public sealed record StreamsOptions
     /// <summary>The topics whose partitions a single task merges by record timestamp, not by event time.</summary>
     internal IReadOnlyCollection<string> TopicsInWriteOrder { get; init; } = [];
 
+    /// <summary>The applications that write the sources. Windows and joins wait for their backlogs.</summary>
+    internal UpstreamApps Upstream { get; init; } = UpstreamApps.None;
+
     /// <summary>Further configs of the internal topics.</summary>
     internal IReadOnlyDictionary<string, string?> TopicConfigs { get; init; } = new Dictionary<string, string?>();
 

@@ -115,7 +115,7 @@ internal sealed class TaskPosition
 
     public string? IdOf(string topic) => _entries.GetValueOrDefault(IdPrefix + HashOf(topic));
 
-    /// <summary>The largest timestamp before the offset of an input, if a watermark depends on it.</summary>
+    /// <summary>The largest timestamp before the offset of a source. Earlier releases omit it.</summary>
     public long? PartitionTimeOf(string topic) => NumberOf(PartitionTimePrefix + HashOf(topic));
 
     /// <summary>The stream time of a store whose watermark may delay results.</summary>

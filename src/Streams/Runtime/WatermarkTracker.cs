@@ -2,10 +2,10 @@ using Platform.Streams.Topologies;
 
 namespace Platform.Streams.Runtime;
 
-/// <summary>Keeps the watermarks of one windowed step up to date in the tasks of a worker.</summary>
-internal sealed class WatermarkTracker(AppRuntime app, Step window, InputFetcher fetcher)
+/// <summary>Keeps the watermarks of one step up to date in the tasks of a worker.</summary>
+internal sealed class WatermarkTracker(AppRuntime app, Step step, InputFetcher fetcher)
 {
-    private readonly WatermarkReader _reader = new(app, window);
+    private readonly WatermarkReader _reader = new(app, app.Flow.UpstreamOf(step), step.Inputs);
 
     /// <summary>The watermarks whose end offsets a task has not reached yet, oldest first.</summary>
     private readonly List<Watermark> _pending = [];
@@ -28,10 +28,10 @@ internal sealed class WatermarkTracker(AppRuntime app, Step window, InputFetcher
         var latestHeld = -1L;
         foreach (var task in running)
         {
-            if (!task.Graph!.Clocks.TryGetValue(window, out var clock))
+            if (!task.Graph!.Clocks.TryGetValue(step, out var clock))
                 continue;
             var reached = 0;
-            while (reached < _pending.Count && HasReached(task, _pending[reached]))
+            while (reached < _pending.Count && _pending[reached].IsReachedBy(task, fetcher))
                 clock.Watermark = Math.Max(clock.Watermark, _pending[reached++].Time);
             reachedByAll = Math.Min(reachedByAll, reached);
             if (clock.IsHeld && clock.LatestTimestamp > clock.Watermark)
@@ -39,17 +39,7 @@ internal sealed class WatermarkTracker(AppRuntime app, Step window, InputFetcher
         }
         _pending.RemoveRange(0, reachedByAll);
         var isCovered = _pending.Count > 0 && _pending[^1].Time >= latestHeld;
-        if (latestHeld >= 0 && !isCovered)
+        if (latestHeld >= 0 && !isCovered && _reader.IsReady)
             _reading ??= _reader.ReadAsync(latestHeld, closed);
-    }
-
-    private bool HasReached(StreamTask task, Watermark watermark)
-    {
-        foreach (var input in task.Inputs)
-        {
-            if (watermark.Ends.TryGetValue(input.Partition, out var end) && (fetcher.NextOffsetOf(input) ?? -1) < end)
-                return false;
-        }
-        return true;
     }
 }

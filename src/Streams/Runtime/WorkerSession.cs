@@ -23,6 +23,7 @@ internal sealed class WorkerSession : ITaskOwner, IAsyncDisposable
     private readonly TaskCommitter _committer;
     private readonly TaskTurns _turns;
     private readonly WatermarkTracker[] _watermarks;
+    private readonly TableTracker[] _tables;
     private readonly Recovery _recovery;
     private readonly CancellationTokenSource _closed = new();
     private readonly long _maxCacheBytes;
@@ -56,8 +57,9 @@ internal sealed class WorkerSession : ITaskOwner, IAsyncDisposable
         };
         _committer = new(app, _environment, _fetcher, _writer, recovery);
         _turns = new(app, _environment, _writer);
-        var windows = app.Plan.Steps.Where(static step => step.HasWatermark);
-        _watermarks = [.. windows.Select(window => new WatermarkTracker(app, window, _fetcher))];
+        var steps = app.Plan.Steps.Where(app.Flow.HasWatermark);
+        _watermarks = [.. steps.Select(step => new WatermarkTracker(app, step, _fetcher))];
+        _tables = [.. app.Flow.WaitingJoins.Select(join => new TableTracker(app, join, _fetcher))];
         _maxCacheBytes = Math.Max(AppRuntime.MinCacheBytes, app.Options.CacheBytes / app.Options.Threads);
     }
 
@@ -121,6 +123,8 @@ internal sealed class WorkerSession : ITaskOwner, IAsyncDisposable
         await _closed.CancelAsync();
         foreach (var watermark in _watermarks)
             await Background.WhenEnded(watermark.Reading);
+        foreach (var table in _tables)
+            await Background.WhenEnded(table.Reading);
         foreach (var task in _tasks.Values.ToList())
             await CloseAsync(task);
         await _writer.DisposeAsync();
@@ -222,6 +226,8 @@ internal sealed class WorkerSession : ITaskOwner, IAsyncDisposable
         }
         foreach (var watermark in _watermarks)
             watermark.Update(_running, _closed.Token);
+        foreach (var table in _tables)
+            table.Update(_running, _closed.Token);
         var hasWork = false;
         foreach (var task in _running)
         {

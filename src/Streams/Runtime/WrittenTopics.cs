@@ -34,7 +34,7 @@ internal sealed class WrittenTopics(AppRuntime app)
                 if (app.Options.HasSingleTask)
                     await app.PrepareTopicsAsync(stop);
                 else
-                    await RefreshAsync(stop);
+                    await app.RefreshTopicsAsync(stop);
             }
             catch (KafkaException)
             {

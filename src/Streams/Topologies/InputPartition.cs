@@ -16,6 +16,9 @@ internal sealed class InputPartition(TopicPartition partition, TaskGraph graph)
 
     private long? _headTimestamp;
 
+    /// <summary>Whether the last selection preferred this partition to an earlier record that waits.</summary>
+    private bool _overtakes;
+
     public TopicPartition Partition => partition;
 
     /// <summary>Sees each record before it is processed.</summary>
@@ -39,6 +42,15 @@ internal sealed class InputPartition(TopicPartition partition, TaskGraph graph)
     /// <summary>Whether records of other partitions wait for this one, so that it must be read at any cost.</summary>
     public bool IsAwaited { get; private set; }
 
+    /// <summary>One for each table that the records wait for.</summary>
+    public TableGate[] Gates { get; init; } = [];
+
+    /// <summary>Whether the records reach a table that a stream waits for.</summary>
+    public bool FeedsAwaitedTable { get; init; }
+
+    /// <summary>Whether it is read beyond the memory budget, which may be full of records that wait.</summary>
+    public bool MustBeRead => IsAwaited || (FeedsAwaitedTable && IsEmpty);
+
     /// <summary>Whether the first record is being decoded. It stays true if that has failed.</summary>
     public bool IsDecoding { get; private set; }
 
@@ -51,8 +63,11 @@ internal sealed class InputPartition(TopicPartition partition, TaskGraph graph)
     /// <summary>Whether the topic's partitions are merged by record timestamp, not by event time.</summary>
     public bool KeepsWriteOrder { get; init; }
 
-    /// <summary>The largest timestamp that was processed, or -1. It is null unless a watermark depends on it.</summary>
-    public long? PartitionTime { get; set; }
+    /// <summary>The largest timestamp that was processed, or -1.</summary>
+    public long PartitionTime { get; set; } = -1;
+
+    /// <summary>Tells whether a record that is out of order here counts as late for a step with a watermark.</summary>
+    public Func<bool>? DecidesLateness { get; init; }
 
     /// <summary>The last record that was fetched, also by an earlier instance of the task.</summary>
     public RecordFingerprint? LastFetched { get; set; }
@@ -67,32 +82,17 @@ internal sealed class InputPartition(TopicPartition partition, TaskGraph graph)
 
     /// <summary>
     /// Selects the partition whose next record is the earliest. Returns null if there is none, or if an earlier record may still be at a broker.
+    /// While that record waits for a table, only the inputs of tables proceed.
     /// </summary>
     /// <param name="inputs">The partitions of each topic are adjacent.</param>
     public static InputPartition? Earliest(InputPartition[] inputs)
     {
-        InputPartition? earliest = null;
-        InputPartition? candidate = null;
-        foreach (var input in inputs)
-        {
-            if (input.IsEmpty && (!input.IsFetchedToEnd || input.ExpectsRecords))
-            {
-                MarkAwaited(inputs);
-                return null;
-            }
-            if (input.IsEmpty)
-                continue;
-            if (!input.KeepsWriteOrder || input.Partition.Topic != candidate?.Partition.Topic)
-            {
-                earliest = EarlierOf(earliest, candidate);
-                candidate = input;
-            }
-            else if (input._records.Peek().Timestamp < candidate._records.Peek().Timestamp)
-            {
-                candidate = input;
-            }
-        }
-        return EarlierOf(earliest, candidate);
+        var earliest = Earliest(inputs, onlyTables: false);
+        var waits = earliest?.WaitsForTable() == true;
+        if (waits)
+            earliest = Earliest(inputs, onlyTables: true);
+        earliest?._overtakes = waits;
+        return earliest;
     }
 
     public void Add(in RawRecord record)
@@ -130,6 +130,7 @@ internal sealed class InputPartition(TopicPartition partition, TaskGraph graph)
         _headTimestamp = null;
         graph.Current = (partition, record.Offset);
         graph.PartitionTime = _isInternal ? PartitionTimeHeader.Read(record.Headers) : AdvancePartitionTime(timestamp);
+        graph.HasOvertaken = _overtakes;
         Observer?.Invoke(record);
         try
         {
@@ -141,6 +142,33 @@ internal sealed class InputPartition(TopicPartition partition, TaskGraph graph)
             throw new StreamsException($"Processing failed for the record at offset {record.Offset} of {partition}: {error.Message}", error);
         }
         graph.PartitionTime = -1;
+        graph.HasOvertaken = false;
+    }
+
+    private static InputPartition? Earliest(InputPartition[] inputs, bool onlyTables)
+    {
+        InputPartition? earliest = null;
+        InputPartition? candidate = null;
+        foreach (var input in inputs)
+        {
+            if (input.IsEmpty && (!input.IsFetchedToEnd || input.ExpectsRecords))
+            {
+                MarkAwaited(inputs);
+                return null;
+            }
+            if (input.IsEmpty || (onlyTables && !input.FeedsAwaitedTable))
+                continue;
+            if (!input.KeepsWriteOrder || input.Partition.Topic != candidate?.Partition.Topic)
+            {
+                earliest = EarlierOf(earliest, candidate);
+                candidate = input;
+            }
+            else if (input._records.Peek().Timestamp < candidate._records.Peek().Timestamp)
+            {
+                candidate = input;
+            }
+        }
+        return EarlierOf(earliest, candidate);
     }
 
     private static InputPartition? EarlierOf(InputPartition? first, InputPartition? second) =>
@@ -153,14 +181,24 @@ internal sealed class InputPartition(TopicPartition partition, TaskGraph graph)
             input.IsAwaited = hasRecords && input.IsEmpty;
     }
 
-    // Returns the partition time if the record is out of order, or else -1.
+    private bool WaitsForTable()
+    {
+        foreach (var gate in Gates)
+        {
+            if (!gate.Admits(_records.Peek().Offset, Math.Max(HeadTimestamp, PartitionTime)))
+                return true;
+        }
+        return false;
+    }
+
+    // Returns the partition time if the record is late because of it, or else -1.
     private long AdvancePartitionTime(long timestamp)
     {
         // Windows skip a record in the far future, so it must not make the next records late either.
-        if (PartitionTime is not { } time || timestamp > graph.Environment.MaxTimestamp)
+        if (timestamp > graph.Environment.MaxTimestamp)
             return -1;
-        if (timestamp < time)
-            return time;
+        if (timestamp < PartitionTime)
+            return DecidesLateness?.Invoke() == true ? PartitionTime : -1;
         PartitionTime = timestamp;
         return -1;
     }

@@ -39,14 +39,21 @@ internal class Step(string description, params Step[] parents)
     /// <summary>How far the timestamp of a result that is not sent yet can be behind the step's stream time.</summary>
     public long ResultDelayMs { get; init; }
 
-    /// <summary>Whether an application closes the windows of the step only up to a watermark.</summary>
-    public bool HasWatermark => IsWindowed && Inputs.Any(static input => input.IsInternal);
+    /// <summary>The table of a stream-table join. The stream is the first parent.</summary>
+    public Step? LookupTable { get; init; }
 
     /// <summary>Creates the operator in a task and attaches it to its parents.</summary>
     public Action<TaskGraph> Connect { get; set; } = static _ => { };
 
     /// <summary>The topics whose records reach this step within its subtopology.</summary>
     public IReadOnlyList<TopicUse> Inputs => field ??= Source is null ? [.. parents.SelectMany(static parent => parent.Inputs).Distinct()] : [Source];
+
+    /// <summary>The parents whose records cause results. An update of a lookup table causes none.</summary>
+    public IReadOnlyList<Step> Triggers => LookupTable is null ? parents : [parents[0]];
+
+    /// <summary>The inputs whose records cause results.</summary>
+    public IReadOnlyList<TopicUse> TriggerInputs => field ??=
+        Source is null ? [.. Triggers.SelectMany(static parent => parent.TriggerInputs).Distinct()] : [Source];
 }
 
 /// <summary>A step with the types of its results.</summary>

@@ -23,8 +23,8 @@ internal sealed class TaskEnvironment
 
     public bool CoalescesUpdates { get; init; }
 
-    /// <summary>Whether tasks read their backlogs independently, so that a repartition topic is out of order.</summary>
-    public bool UsesWatermarks { get; init; }
+    /// <summary>Set if tasks read their backlogs independently, so that a repartition topic is out of order.</summary>
+    public Dataflow? Flow { get; init; }
 
     public Action<SkippedRecord>? OnSkipped { get; init; }
 

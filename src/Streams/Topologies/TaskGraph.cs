@@ -35,6 +35,9 @@ internal sealed class TaskGraph
     /// <summary>The time of the current record's source partition if it is out of order there, or else -1.</summary>
     public long PartitionTime { get; set; } = -1;
 
+    /// <summary>Whether the current record has overtaken an earlier one, which waits for a table.</summary>
+    public bool HasOvertaken { get; set; }
+
     /// <summary>The clocks of the steps that have a watermark.</summary>
     public Dictionary<Step, StreamClock> Clocks { get; } = [];
 
@@ -63,12 +66,12 @@ internal sealed class TaskGraph
         return (T)part;
     }
 
-    public OperatorContext ContextOf(Step step)
+    public OperatorContext ContextOf(Step step, byte clockSection = 0)
     {
         var state = new OperatorState(step.StateName!, _openStore(step.StateName!));
         _states.Add(state);
-        if (Environment.UsesWatermarks && step.HasWatermark)
-            Clocks[step] = new StreamClock(state, () => PartitionTime);
+        if (Environment.Flow?.HasWatermark(step) == true)
+            Clocks[step] = new StreamClock(state, () => PartitionTime, clockSection);
         return new(state, Environment.Counters, Environment.CoalescesUpdates)
         {
             Clock = Clocks.GetValueOrDefault(step),

@@ -59,32 +59,6 @@ internal sealed class TopologyPlan(string applicationId)
         || (subtopology.Sinks.Any(static sink => sink.IsInternal)
             && Subtopologies.Any(static other => other.StateNames.Count > 0));
 
-    /// <summary>Whether the records of a topic reach a step that has a watermark.</summary>
-    public bool FeedsWatermark(string topic) => _steps.Where(static step => step.HasWatermark).SelectMany(UpstreamOf)
-        .Any(step => step.Source?.Name == topic);
-
-    /// <summary>The steps whose results reach a step, also through repartition topics, in flow order.</summary>
-    public List<Step> UpstreamOf(Step last)
-    {
-        var upstream = new List<Step>();
-        // The messages of a foreign-key join flow in a cycle.
-        var visited = new HashSet<Step> { last };
-        AddPredecessors(last);
-        return upstream;
-
-        void AddPredecessors(Step step)
-        {
-            var predecessors = step.Source is { IsInternal: true } topic
-                ? _steps.FindAll(writer => writer.Sink?.Name == topic.Name)
-                : step.Parents;
-            foreach (var predecessor in predecessors.Where(visited.Add))
-            {
-                AddPredecessors(predecessor);
-                upstream.Add(predecessor);
-            }
-        }
-    }
-
     /// <inheritdoc cref="Subtopology.ReliesOnPartitioningOf"/>
     public bool ReliesOnPartitioningOf(string topic) => Subtopologies.Any(part => part.ReliesOnPartitioningOf(topic));
 

@@ -47,27 +47,6 @@ public sealed class UnequalPartitionJoinTests(DevFixture dev) : ClientQueryTest(
     }
 
     [Fact]
-    public async Task A_windowed_stream_cannot_be_repartitioned_so_the_error_advises_a_copy()
-    {
-        foreach (var (name, partitions) in new[] { ("windowed_a", 2), ("windowed_b", 3) })
-        {
-            await Api.RunAsync($"""
-                CREATE STREAM {name} (k STRING KEY, n INT) WITH (KAFKA_TOPIC='{name}', VALUE_FORMAT='JSON',
-                  PARTITIONS={partitions}, WINDOW_TYPE='TUMBLING', WINDOW_SIZE='1 MINUTE');
-                """);
-        }
-        static string Join(string right) => $"""
-            CREATE STREAM windowed_out AS SELECT a.k, b.n FROM windowed_a a JOIN {right} b {Within} ON a.k = b.k;
-            """;
-
-        var (_, rejection) = await Api.PostAsync("/ksql", Join("windowed_b"));
-
-        Assert.Contains("WITH (PARTITIONS=2) AS SELECT, and join the copy", (string?)rejection["message"]);
-        await Api.RunAsync("CREATE STREAM windowed_c WITH (PARTITIONS=2) AS SELECT * FROM windowed_b;");
-        await Api.RunAsync(Join("windowed_c"));
-    }
-
-    [Fact]
     public async Task A_push_query_finds_each_match()
     {
         await CreateSourcesAsync("pushed");

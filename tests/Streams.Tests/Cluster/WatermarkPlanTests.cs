@@ -128,6 +128,29 @@ public sealed class WatermarkPlanTests(StreamsBroker broker) : IClassFixture<Str
         static bool IsLast((string Key, long Value) row) => row.Key == "a@103";
     }
 
+    [Fact]
+    public async Task A_stream_that_fills_the_fetch_budget_does_not_starve_the_table_that_it_waits_for()
+    {
+        await using var deployment = new Deployment(broker.BootstrapServers);
+        var input = await deployment.CreateTopicAsync("in", partitions: 1);
+        var rows = await deployment.CreateTopicAsync("rows", partitions: 2);
+        var output = await deployment.CreateTopicAsync("out", partitions: 1);
+        const int Keys = 5_000;
+        await deployment.ProduceAsync(Enumerable.Range(0, Keys).Select(key => Record(rows, key % 2, $"{key}", key)));
+        await deployment.ProduceAsync(Enumerable.Range(0, Keys).Select(key => Record(input, 0, $"{key}", Keys)));
+        var topology = new Topology(deployment.Id);
+        var table = topology.Stream<string, string>(rows).GroupBy(static value => value).Count();
+        topology.Stream<string, string>(input).LeftJoin(table, static (_, count) => count).To(output);
+
+        deployment.Start(topology, deployment.Options with
+        {
+            ConfigureConsumer = static consumer => consumer with { FetchMaxBytes = 1_000 },
+        });
+
+        var results = await deployment.ReadUntilAsync<long>(output, static results => results.Count == Keys);
+        Assert.Equal(Keys, results.Sum(static result => result.Value));
+    }
+
     private static async Task<KafkaProducer> OpenTransactionAsync(Deployment deployment)
     {
         var producer = new KafkaProducer(ProducerOptions.From(deployment.Options.Client) with

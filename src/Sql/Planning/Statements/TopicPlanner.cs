@@ -47,7 +47,6 @@ internal static class TopicPlanner
             joined ??= topic;
             if (topic.Partitions == joined.Partitions)
                 continue;
-            // A copy of a stream is out of order after a backlog, so the join would drop records as late.
             var remedy = source is { Kind: SourceKind.Stream, Window: null }
                 ? $"To repartition the {source}, put its key column into COALESCE() in the ON clause."
                 : $"Copy the {source} with CREATE ... WITH (PARTITIONS={joined.Partitions}) AS SELECT, "
