@@ -28,7 +28,8 @@ internal sealed class SqlSettings
     public static readonly SqlSetting StandbyReplicas = new SqlSetting("num.standby.replicas", "0", "The standby replicas of each state store.").Between(0, 16);
 
     public static readonly SqlSetting MaxTaskIdleMs =
-        new SqlSetting("max.task.idle.ms", "0", "How long a join waits for a source that has no further records.")
+        new SqlSetting("max.task.idle.ms", "0", "How long a join waits for a source that has no further records. "
+            + "With -1, a stream does not wait for the query that writes its table either.")
             .Between(-1, long.MaxValue);
 
     public static readonly SqlSetting ReplicationFactor =

@@ -46,7 +46,7 @@ internal sealed record EngineServices(
             ReplicationFactor = (short)settings.NumberOf(SqlSettings.ReplicationFactor),
             RecordsPerTurn = (int)settings.NumberOf(SqlSettings.MaxPollRecords),
             MaxTaskIdle =
-                TimeSpan.FromMilliseconds(Math.Clamp(settings.NumberOf(SqlSettings.MaxTaskIdleMs), 0, int.MaxValue)),
+                TimeSpan.FromMilliseconds(Math.Clamp(settings.NumberOf(SqlSettings.MaxTaskIdleMs), -1, int.MaxValue)),
             // A single server need not wait for further members.
             GroupConfigs = Options.AdvertisedUrl is null ? new Dictionary<string, string> { ["streams.initial.rebalance.delay.ms"] = "0" } : [],
         };

@@ -178,12 +178,12 @@ internal sealed class QueryDescriptions(SqlEngine engine, ServiceState state, Sq
 
     private async Task<string?> WhyWaitingAsync(QueryDefinition query, CancellationToken cancellation)
     {
-        foreach (var writer in new UpstreamQueries(query, state).Queries)
+        foreach (var writer in new QueryNeighbors(query, state).Writers)
         {
             if (await StoppedStateOfAsync(writer, cancellation) is { } stopped)
             {
-                return $"Results can be delayed, because the query {writer.Id} computes their input and is in the "
-                    + $"state {stopped}. They continue when that query runs again or is terminated.";
+                return $"Windows and joins wait while the query {writer.Id} has lag, and it is in the state {stopped}. "
+                    + "Resume or repair that query. To continue without its missing results, terminate it.";
             }
         }
         return null;

@@ -79,7 +79,7 @@ internal sealed class QuerySupervisor(EngineServices services, ServerList server
     private static bool IsObsolete(
         RunningQuery query, Dictionary<string, QueryDefinition> wanted, ServiceState state) =>
         !ReferenceEquals(wanted.GetValueOrDefault(query.Definition.Id), query.Definition)
-        || !query.Upstream.HasSameApplications(new(query.Definition, state));
+        || !query.Neighbors.IsEquivalentTo(new(query.Definition, state));
 
     private static bool IsInternalTopicOf(string application, string topic) => topic.StartsWith($"{application}-", StringComparison.Ordinal)
         && (topic.EndsWith("-changelog", StringComparison.Ordinal) || topic.EndsWith("-repartition", StringComparison.Ordinal));

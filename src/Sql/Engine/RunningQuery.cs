@@ -32,9 +32,9 @@ internal sealed class RunningQuery : IAsyncDisposable
     private long _unwritableRows;
 
     public RunningQuery(
-        EngineServices services, QueryDefinition definition, QueryDeployment deployment, UpstreamQueries upstream)
+        EngineServices services, QueryDefinition definition, QueryDeployment deployment, QueryNeighbors neighbors)
     {
-        Upstream = upstream;
+        Neighbors = neighbors;
         _services = services;
         _settings = SqlSettings.Restore(definition.Settings);
         Definition = definition;
@@ -53,7 +53,7 @@ internal sealed class RunningQuery : IAsyncDisposable
 
     public QueryDeployment Deployment { get; }
 
-    public UpstreamQueries Upstream { get; }
+    public QueryNeighbors Neighbors { get; }
 
     /// <summary>The error that stopped the query or that it keeps retrying, until it makes progress again.</summary>
     public string? Failure
@@ -162,7 +162,8 @@ internal sealed class RunningQuery : IAsyncDisposable
         {
             Origin = new(Deployment.StartOffsetsByPartition(), Deployment.PositionTopicId),
             HasSingleTask = Deployment.Keys == KeyPlacement.SingleTask,
-            Upstream = Upstream.Compile(_services),
+            Upstream = Neighbors.CompileWriters(_services),
+            WritesLookupTable = Neighbors.WritesLookupTable,
             TopicsInWriteOrder = MovedKeys.TopicsInWriteOrder(query.Plan),
             OnWarning = warning => _positionWarning = warning,
             OnSkippedRecord = record =>

@@ -42,4 +42,7 @@ internal sealed record OperatorContext(OperatorState State, ProcessingCounters C
 {
     /// <summary>The clock of an operator that has a watermark.</summary>
     public StreamClock? Clock { get; init; }
+
+    /// <summary>If set, a table coalesces only updates within this much event time, and never a row's first.</summary>
+    public long? VersionIntervalMs { get; init; }
 }

@@ -15,32 +15,38 @@ internal sealed class RowHistory<TKey, TValue>
     private const long Unlimited = long.MaxValue;
 
     private readonly StreamClock _clock;
-    private readonly TimeSeriesStore<TKey, TValue> _rows;
+    private readonly TimeSeriesStore<TKey, Optional<TValue>> _rows;
     private readonly TimerQueue _timers;
 
     public RowHistory(OperatorState state, StreamClock clock, Codec<TKey> keys, Codec<TValue> values)
     {
-        _rows = new(state, RowsSection, keys, values, Unlimited);
+        var codec = new Codec<Optional<TValue>>(
+            row => row.HasValue ? [1, .. values.Write(row.Value)] : [0],
+            data => data!.Value.Span[0] == 1 ? new(true, values.Read(data.Value[1..])) : default);
+        _rows = new(state, RowsSection, keys, codec, Unlimited);
         _timers = new(state, TimersSection);
         _clock = clock;
         _clock.OnAdvance(Expire);
     }
 
-    /// <summary>Keeps a row that an update with this timestamp is about to replace.</summary>
-    public void Add(KeyValueStore<TKey, TValue>.Row row, long replacedAt)
+    /// <summary>Keeps a row, or its absence, that an update with this timestamp is about to replace.</summary>
+    public void Add(KeyValueStore<TKey, TValue>.Row row, long replacedAt) =>
+        Add(row.KeyBytes, row.Value, row.Value.HasValue ? row.Timestamp : -1, replacedAt);
+
+    /// <summary>Ends a row's history at the time of an update. A rebuilt table repeats its past that way.</summary>
+    public void Truncate(KeyValueStore<TKey, TValue>.Row row, long time)
     {
-        if (!row.Value.HasValue || replacedAt <= _clock.Time || replacedAt <= row.Timestamp)
+        var after = Math.Max(time, _clock.Time);
+        if (after >= _rows.LatestTime || (row.Value.HasValue && row.Timestamp <= time))
             return;
-        var entry = _rows.RowAt(_rows.Open(row.Key, row.KeyBytes, replacedAt, replacedAt), replacedAt);
-        if (entry.Value.HasValue)
-            return;
-        _rows.Set(entry, row.Value, row.Timestamp);
-        _timers.Add(new(replacedAt, 0, row.KeyBytes, replacedAt, 0));
-        _clock.Observe(replacedAt);
+        var later = _rows.Open(row.Key, row.KeyBytes, after + 1).Between(after + 1, long.MaxValue);
+        if (later is [var first, ..])
+            Add(row.KeyBytes, first.Value.Value, first.Timestamp, time);
+        foreach (var entry in later)
+            _rows.Set(entry, default, entry.Time);
     }
 
     /// <summary>Returns the value that a row had at a time, or a later one if none is known.</summary>
-    /// <remarks>Compaction and caches drop values, so a row may have existed before its first known value.</remarks>
     public Optional<TValue> ValueAt(KeyValueStore<TKey, TValue>.Row row, long time)
     {
         var after = Math.Max(time, _clock.Time);
@@ -51,16 +57,25 @@ internal sealed class RowHistory<TKey, TValue>
         if (replacedAt == after)
             return row.Value;
         var entry = series.Find(replacedAt, 0)!;
-        return entry.Timestamp <= time || !row.Value.HasValue ? entry.Value : row.Value;
+        return entry.Timestamp <= time || !row.Value.HasValue ? entry.Value.Value : row.Value;
+    }
+
+    private void Add(byte[] keyBytes, Optional<TValue> value, long timestamp, long replacedAt)
+    {
+        if (replacedAt <= _clock.Time || replacedAt <= timestamp)
+            return;
+        var entry = _rows.OpenRow(keyBytes, replacedAt);
+        if (entry.Value.HasValue)
+            return;
+        _rows.Set(entry, new(true, value), timestamp);
+        _timers.Add(new(replacedAt, 0, keyBytes, replacedAt, 0));
+        _clock.Observe(replacedAt);
     }
 
     private long Expire()
     {
         while (_timers.TryTakeDue(_clock.Time, out var timer))
-        {
-            if (_rows.OpenSerialized(timer.KeyBytes, timer.Time).Find(timer.Time, timer.Id) is { } entry)
-                _rows.Set(entry, default, timer.Time);
-        }
+            _rows.Set(_rows.OpenRow(timer.KeyBytes, timer.Time), default, timer.Time);
         return _timers.NextDue;
     }
 }

@@ -48,6 +48,10 @@ internal sealed class StreamClock
     /// <summary>The time up to which windows have closed for the current record.</summary>
     public long TimeForRecord => Math.Max(Time, LimitToPartitionTime(LatestTimestamp));
 
+    /// <summary>Whether a clock with a watermark has observed a record in this state.</summary>
+    public static bool IsStoredIn(OperatorState state, byte section) =>
+        state.Store.Get([section, LatestPart]) is not null;
+
     /// <summary>Lowers a timestamp to what preceded the current record in its source partition, or to -1.</summary>
     public long LimitToPartitionTime(long timestamp) => Math.Min(timestamp, _partitionTime?.Invoke() ?? -1);
 

@@ -26,12 +26,12 @@ internal sealed class StreamTableJoin<TKey, TLeft, TRight, TResult>(
             output.Forward(record.WithValue(join(record.Value, right.Value)));
     }
 
-    /// <param name="record">The update.</param>
-    /// <param name="isAhead">Whether the stream may have earlier records that are not processed yet.</param>
-    public void ProcessTable(in StreamRecord<TKey, Change<TRight>> record, bool isAhead)
+    public void ProcessTable(in StreamRecord<TKey, Change<TRight>> record, StreamBacklog backlog)
     {
         var row = _table.Find(record.Key);
-        if (isAhead)
+        _history?.Truncate(row, record.Timestamp);
+        // Users often load a table after the stream that a repartitioning join enriches, and expect matches.
+        if (backlog == StreamBacklog.Overtaken || (backlog == StreamBacklog.Possible && row.Value.HasValue))
             _history?.Add(row, record.Timestamp);
         _table.Set(row, values.Copy(record.Value.New), record.Timestamp);
     }
@@ -41,4 +41,16 @@ internal sealed class StreamTableJoin<TKey, TLeft, TRight, TResult>(
         var row = _table.Find(key);
         return _history is null ? row.Value : _history.ValueAt(row, time);
     }
+}
+
+/// <summary>Whether a join's stream has unprocessed records that are earlier than an update of the table.</summary>
+internal enum StreamBacklog
+{
+    None,
+
+    /// <summary>Other tasks write the stream, and they may lag.</summary>
+    Possible,
+
+    /// <summary>Such a record waits in a source partition, so a merge by timestamp would have taken it first.</summary>
+    Overtaken,
 }

@@ -27,7 +27,12 @@ internal sealed class AppRuntime : IAsyncDisposable
         Records = new RecordLookup(Admin.Cluster);
         Globals = new GlobalTables(this);
         WrittenTopics = new WrittenTopics(this);
-        Flow = new Dataflow(new(plan, options.HasSingleTask, options.CommitIntervalMs), options.Upstream);
+        var own = new FlowApp(plan, options.HasSingleTask, options.CommitIntervalMs);
+        Flow = new Dataflow(own, options.Upstream, waitsForTables: options.MaxTaskIdle >= TimeSpan.Zero)
+        {
+            WritesLookupTable = options.WritesLookupTable,
+        };
+        Commits = new CommitReader(this);
         MixedTopics = new MixedTopics(this);
     }
 
@@ -50,6 +55,8 @@ internal sealed class AppRuntime : IAsyncDisposable
     public WrittenTopics WrittenTopics { get; }
 
     public Dataflow Flow { get; }
+
+    public CommitReader Commits { get; }
 
     public MixedTopics MixedTopics { get; }
 

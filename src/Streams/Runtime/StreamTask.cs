@@ -107,6 +107,7 @@ internal sealed class StreamTask
             LastFetched = Start.RecordOf(input.Key),
             Observer = ObserverOf(input.Key),
         })];
+        graph.GatedInputs = Array.FindAll(Inputs, static input => input.Gates.Length > 0);
         if (Inputs.Length > 0)
             graph.Current = (Inputs[0].Partition, Start.Inputs[Inputs[0].Partition]);
         _graph = graph;

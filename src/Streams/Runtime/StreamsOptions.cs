@@ -79,6 +79,7 @@ public sealed record StreamsOptions
     public TimeSpan MaxTimestampAhead { get; init; } = TimeSpan.FromDays(1);
 
     /// <summary><c>max.task.idle.ms</c>: how long a join or merge waits for records of an input at its end.</summary>
+    /// <remarks>With a negative value, a stream does not wait for a repartitioned table either.</remarks>
     public TimeSpan MaxTaskIdle { get; init; }
 
     /// <summary>Called for each input record that is skipped. An exception stops the application before the record is committed.</summary>
@@ -110,6 +111,9 @@ public sealed record StreamsOptions
 
     /// <summary>The applications that write the sources. Windows and joins wait for their backlogs.</summary>
     internal UpstreamApps Upstream { get; init; } = UpstreamApps.None;
+
+    /// <summary>Whether the stream-table join of another application reads the results.</summary>
+    internal bool WritesLookupTable { get; init; }
 
     /// <summary>Further configs of the internal topics.</summary>
     internal IReadOnlyDictionary<string, string?> TopicConfigs { get; init; } = new Dictionary<string, string?>();
@@ -146,7 +150,6 @@ public sealed record StreamsOptions
         ArgumentOutOfRangeException.ThrowIfLessThan(CommitInterval ?? TimeSpan.Zero, TimeSpan.Zero, nameof(CommitInterval));
         ArgumentOutOfRangeException.ThrowIfGreaterThan(CommitInterval ?? TimeSpan.Zero, TimeSpan.FromDays(1), nameof(CommitInterval));
         ArgumentOutOfRangeException.ThrowIfLessThan(MaxTimestampAhead, TimeSpan.Zero);
-        ArgumentOutOfRangeException.ThrowIfLessThan(MaxTaskIdle, TimeSpan.Zero);
     }
 
     /// <summary>The options of a consumer whose partitions and positions are set explicitly.</summary>

@@ -5,56 +5,67 @@ namespace Platform.Streams.Runtime;
 /// <summary>Releases the stream of one stream-table join as the table catches up, in the tasks of a worker.</summary>
 internal sealed class TableTracker(AppRuntime app, Step join, InputFetcher fetcher)
 {
+    /// <summary>Lookups overlap, so that a record need not wait for the one of earlier records.</summary>
+    private const int MaxLookups = 8;
+
+    private const int OverlapIntervalMs = 500;
+
     private readonly WatermarkReader _reader =
-        new(app, app.Flow.StepsUpTo(join.LookupTable!), join.LookupTable!.Inputs);
+        new(app, app.Flow.StepsUpTo(join.LookupTable!), join.LookupTable!.Inputs) { AwaitsBacklog = true };
 
-    /// <summary>At most one for each input partition.</summary>
-    private readonly Dictionary<InputPartition, Request> _requests = [];
+    private readonly List<Task<Watermark>> _lookups = [];
+    private readonly List<Request> _requests = [];
+    private long _lastStartMs;
 
-    /// <summary>The latest lookup. It may be in flight.</summary>
-    public Task Reading { get; private set; } = Task.CompletedTask;
+    /// <summary>The lookups that are in flight.</summary>
+    public Task Reading => Task.WhenAll(_lookups);
 
     /// <summary>Applies the watermarks that tasks have reached, and reads the next one if records wait.</summary>
     /// <exception cref="KafkaException">A broker rejected a request permanently.</exception>
     public void Update(IReadOnlyList<StreamTask> running, CancellationToken closed)
     {
-        foreach (var (input, request) in _requests)
-        {
-            if (!running.Contains(request.Task) || TryApply(request))
-                _requests.Remove(input);
-        }
-        if (!Reading.IsCompleted || !_reader.IsReady)
+        _requests.RemoveAll(request => !running.Contains(request.Task) || TryApply(request));
+        _lookups.RemoveAll(static lookup => lookup.IsCompleted);
+        if (!CanStartLookup())
             return;
-        Task<Watermark>? reading = null;
+        Task<Watermark>? lookup = null;
         foreach (var task in running)
         {
-            foreach (var input in task.Inputs)
+            foreach (var input in task.Graph!.GatedInputs)
             {
                 var gate = Array.Find(input.Gates, gate => gate.Join == join);
-                if (gate is null || input.IsEmpty || _requests.ContainsKey(input))
-                    continue;
                 // The end offset is from an earlier fetch, so the lookup covers all rows that preceded those records.
                 var end = fetcher.EndOffsetOf(input);
-                if (end > gate.Offset)
-                    _requests[input] = new(task, gate, end, reading ??= _reader.ReadAsync(-1, closed));
+                if (gate is null || input.IsEmpty || end <= gate.RequestedOffset)
+                    continue;
+                lookup ??= StartLookup(closed);
+                gate.RequestedOffset = end;
+                _requests.Add(new(task, gate, end, lookup));
             }
         }
-        Reading = reading ?? Reading;
+    }
+
+    private bool CanStartLookup()
+    {
+        if (_lookups.Count == 0)
+            return _reader.IsReady;
+        return _lookups.Count < MaxLookups && app.Time.SteadyMs() - _lastStartMs >= OverlapIntervalMs;
+    }
+
+    private Task<Watermark> StartLookup(CancellationToken closed)
+    {
+        _lastStartMs = app.Time.SteadyMs();
+        _lookups.Add(_reader.ReadAsync(-1, closed));
+        return _lookups[^1];
     }
 
     private bool TryApply(Request request)
     {
-        if (!request.Reading.IsCompleted)
+        if (!request.Lookup.IsCompleted || !request.Lookup.GetAwaiter().GetResult().IsReachedBy(request.Task, fetcher))
             return false;
-        var watermark = request.Reading.GetAwaiter().GetResult();
-        if (!watermark.IsReachedBy(request.Task, fetcher))
-            return false;
-        if (watermark.HasBacklog)
-            request.Gate.Time = Math.Max(request.Gate.Time, watermark.Time);
-        else
-            request.Gate.Offset = request.EndOffset;
+        request.Gate.Offset = Math.Max(request.Gate.Offset, request.EndOffset);
         return true;
     }
 
-    private sealed record Request(StreamTask Task, TableGate Gate, long EndOffset, Task<Watermark> Reading);
+    private sealed record Request(StreamTask Task, TableGate Gate, long EndOffset, Task<Watermark> Lookup);
 }

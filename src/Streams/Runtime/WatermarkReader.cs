@@ -7,9 +7,8 @@ using Offsets = IReadOnlyDictionary<TopicPartition, OffsetAndMetadata>;
 
 /// <summary>Promises that the backlog has no earlier record beyond some offsets.</summary>
 /// <param name="Time">The time up to which state may expire once a task has reached the offsets.</param>
-/// <param name="HasBacklog">Whether an earlier task lags. If none does, the offsets cover all earlier input.</param>
 /// <param name="Ends">The end offsets of the step's input topics that other tasks write.</param>
-internal sealed record Watermark(long Time, bool HasBacklog, Dictionary<TopicPartition, long> Ends)
+internal sealed record Watermark(long Time, Dictionary<TopicPartition, long> Ends)
 {
     public bool IsReachedBy(StreamTask task, InputFetcher fetcher)
     {
@@ -35,14 +34,22 @@ internal sealed class WatermarkReader(AppRuntime app, List<Step> upstream, IRead
     private const int MinPollIntervalMs = 100;
     private const int MaxPollIntervalMs = 1_000;
 
-    /// <summary>Spans two commits. A source partition that still lags then has a backlog.</summary>
-    private const int SourcePolls = 4;
+    private const int PollsPerCommit = 4;
+
+    /// <summary>A source partition that still lags after this many commit intervals has a backlog.</summary>
+    private const int SourceCommits = 2;
 
     /// <summary>Spans two watermarks of an earlier step and their commit.</summary>
-    private const int HeldStepPolls = 3 * SourcePolls;
+    private const int HeldStepCommits = 3 * SourceCommits;
+
+    /// <summary>The intervals of exactly-once processing are shorter than a commit can take.</summary>
+    private const int MinCommitIntervalMs = 200;
 
     private readonly Dataflow _flow = app.Flow;
     private long _nextStartMs;
+
+    /// <summary>Whether a lookup waits for all earlier input, instead of returning the time of a backlog.</summary>
+    public bool AwaitsBacklog { get; init; }
 
     /// <summary>Limits the requests while nothing lags, because a lookup then does not wait.</summary>
     public bool IsReady => app.Time.SteadyMs() >= _nextStartMs;
@@ -87,39 +94,61 @@ internal sealed class WatermarkReader(AppRuntime app, List<Step> upstream, IRead
         var roots = upstream.Where(step => step.Source is { } topic && !_flow.IsRelayed(topic));
         foreach (var sources in roots.GroupBy(_flow.AppOf, static step => step.Source!))
         {
-            var owner = sources.Key;
-            var ends = await EndsOfAsync(sources, cancellation);
-            var commits = await AwaitCommitsAsync(owner, ends, SourcePolls, cancellation);
-            foreach (var partition in Lagging(ends, commits))
-                AddBacklog(owner, PartitionTimeOf(owner, partition, commits));
+            var time = await AwaitInputAsync(sources.Key, sources, AwaitsBacklog, cancellation);
+            AddBacklog(sources.Key, time);
         }
         foreach (var step in upstream)
         {
             var owner = _flow.AppOf(step);
-            var canHoldResults = step.IsWindowed && _flow.HasWatermark(step);
-            if (canHoldResults && await BacklogTimeOfAsync(step, cancellation) is { } held)
-                AddBacklog(owner, held);
-            if (step.Source is not { } topic || !_flow.IsRelayed(topic) || IsReadLast(step))
-                continue;
-            await AwaitCommitsAsync(owner, await EndsOfAsync([topic], cancellation), int.MaxValue, cancellation);
+            if (step.IsWindowed && _flow.HasWatermark(step))
+                AddBacklog(owner, await AwaitWindowsAsync(step, cancellation));
+            if (step.Source is { } topic && _flow.IsRelayed(topic) && !IsReadLast(step))
+                await AwaitInputAsync(owner, [topic], awaitsBacklog: true, cancellation);
         }
         // A record beyond the sources' end offsets was appended after all that the step had seen, so it can be late.
-        var time = backlogTimes.Count == 0
+        var watermark = backlogTimes.Count == 0
             ? latestTimestamp
             : backlogTimes.Min() - upstream.Sum(static step => step.ResultDelayMs);
-        return new(time, backlogTimes.Count > 0, await EndsOfAsync(inputs.Where(_flow.IsRelayed), cancellation));
+        return new(watermark, await EndsOfAsync(inputs.Where(_flow.IsRelayed), cancellation));
 
-        void AddBacklog(FlowApp owner, long time) => backlogTimes.Add(_flow.SharesEventTime(owner) ? time : -1);
+        void AddBacklog(FlowApp owner, long? time)
+        {
+            if (time is not null)
+                backlogTimes.Add(_flow.SharesEventTime(owner) ? time.Value : -1);
+        }
     }
 
-    // Returns null once an earlier step has closed the windows for all records that it has committed so far.
-    private async Task<long?> BacklogTimeOfAsync(Step step, CancellationToken cancellation)
+    // Returns the time of the backlog, or null once the commits cover the records that the topics have now.
+    private async Task<long?> AwaitInputAsync(
+        FlowApp owner, IEnumerable<TopicUse> topics, bool awaitsBacklog, CancellationToken cancellation)
     {
-        var commits = await CommitsOfAsync(_flow.AppOf(step), cancellation);
+        var ends = await EndsOfAsync(topics, cancellation);
+        while (true)
+        {
+            var commits = await PollAsync(owner, next => Lagging(ends, next).Count == 0, SourceCommits, cancellation);
+            var lagging = Lagging(ends, commits);
+            if (lagging.Count == 0 || !awaitsBacklog)
+                return lagging.Min(long? (partition) => PartitionTimeOf(owner, partition, commits));
+            // A topic that was truncated or replaced may never reach its former end.
+            var current = await EndsOfAsync(topics, cancellation);
+            foreach (var partition in lagging)
+                ends[partition] = Math.Min(ends[partition], current.GetValueOrDefault(partition));
+        }
+    }
+
+    // Returns the held time, or null once a step has closed the windows for all records that it has committed so far.
+    private async Task<long?> AwaitWindowsAsync(Step step, CancellationToken cancellation)
+    {
+        var owner = _flow.AppOf(step);
+        var commits = await app.Commits.ReadAsync(owner, cancellation);
         if (PositionsIn(commits).Max(position => position.LatestTimeOf(step.StateName!)) is not { } latest)
             return null;
-        var last = await AwaitCommitsAsync(_flow.AppOf(step), HasCaughtUp, HeldStepPolls, cancellation);
-        return HasCaughtUp(last) ? null : HeldTimeOf(step, last);
+        do
+        {
+            commits = await PollAsync(owner, HasCaughtUp, HeldStepCommits, cancellation);
+        }
+        while (AwaitsBacklog && !HasCaughtUp(commits));
+        return HasCaughtUp(commits) ? null : HeldTimeOf(step, commits);
 
         bool HasCaughtUp(Offsets next) => (HeldTimeOf(step, next) ?? latest) >= latest;
     }
@@ -133,25 +162,19 @@ internal sealed class WatermarkReader(AppRuntime app, List<Step> upstream, IRead
             && (step.StateName is not null || step.Sink is not null));
     }
 
-    private Task<Offsets> AwaitCommitsAsync(
-        FlowApp owner, Dictionary<TopicPartition, long> ends, int maxPolls, CancellationToken cancellation) =>
-        AwaitCommitsAsync(owner, commits => Lagging(ends, commits).Count == 0, maxPolls, cancellation);
-
-    private async Task<Offsets> AwaitCommitsAsync(
-        FlowApp owner, Func<Offsets, bool> condition, int maxPolls, CancellationToken cancellation)
+    private async Task<Offsets> PollAsync(
+        FlowApp owner, Func<Offsets, bool> condition, int maxCommitIntervals, CancellationToken cancellation)
     {
-        var intervalMs = Math.Clamp(owner.CommitIntervalMs / 2, MinPollIntervalMs, MaxPollIntervalMs);
-        for (var poll = 0; ; poll++)
+        var intervalMs = Math.Clamp(owner.CommitIntervalMs / PollsPerCommit, MinPollIntervalMs, MaxPollIntervalMs);
+        var maxWaitMs = (long)maxCommitIntervals * Math.Max(MinCommitIntervalMs, owner.CommitIntervalMs);
+        for (var waitedMs = 0L; ; waitedMs += intervalMs)
         {
-            var commits = await CommitsOfAsync(owner, cancellation);
-            if (poll == maxPolls || condition(commits))
+            var commits = await app.Commits.ReadAsync(owner, cancellation);
+            if (waitedMs >= maxWaitMs || condition(commits))
                 return commits;
             await Task.Delay(TimeSpan.FromMilliseconds(intervalMs), app.Time, cancellation);
         }
     }
-
-    private async Task<Offsets> CommitsOfAsync(FlowApp owner, CancellationToken cancellation) =>
-        await app.Admin.ListGroupOffsetsAsync(owner.Plan.ApplicationId, cancellation: cancellation);
 
     // The partition counts are read each time, because an added partition can have records before it has a task.
     private async Task<Dictionary<TopicPartition, long>> EndsOfAsync(

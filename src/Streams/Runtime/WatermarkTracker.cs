@@ -21,7 +21,9 @@ internal sealed class WatermarkTracker(AppRuntime app, Step step, InputFetcher f
     {
         if (_reading is { IsCompleted: true })
         {
-            _pending.Add(_reading.GetAwaiter().GetResult());
+            var watermark = _reading.GetAwaiter().GetResult();
+            if (_pending.Count == 0 || watermark.Time > _pending[^1].Time)
+                _pending.Add(watermark);
             _reading = null;
         }
         var reachedByAll = _pending.Count;

@@ -77,7 +77,7 @@ internal sealed class TimeSeriesStore<TKey, TValue> : ICachedSection
         Open(key, _keys.Write(key), from, to);
 
     public TimeSeries<TKey, TValue> OpenSerialized(byte[] keyBytes, long time) =>
-        Open(_series.TryGetValue(keyBytes, out var known) ? known.Key : _keys.Read(keyBytes), keyBytes, time, time);
+        Open(ReadKey(keyBytes), keyBytes, time, time);
 
     public TimeSeries<TKey, TValue> Open(TKey key, byte[] keyBytes, long from, long to = long.MaxValue)
     {
@@ -86,6 +86,14 @@ internal sealed class TimeSeriesStore<TKey, TValue> : ICachedSection
         var isFarBehind = (LastUnreadOf(series) / _segmentMs) - (to / _segmentMs) > MaxSegmentsAhead;
         Load(series, from, isFarBehind ? to : long.MaxValue, stopAfter: long.MaxValue);
         return series;
+    }
+
+    /// <summary>Returns the row of a time, which has no value if it is new. It reads no other row.</summary>
+    public TimedRow<TKey, TValue> OpenRow(byte[] keyBytes, long time)
+    {
+        var series = SeriesOf(ReadKey(keyBytes), keyBytes);
+        Load(series, time, time, stopAfter: long.MaxValue);
+        return RowAt(series, time);
     }
 
     /// <summary>Returns the series of a key with the unexpired rows of a time range and the next later row.</summary>
@@ -188,6 +196,9 @@ internal sealed class TimeSeriesStore<TKey, TValue> : ICachedSection
         }
         _expiredUpTo = end;
     }
+
+    private TKey ReadKey(byte[] keyBytes) =>
+        _series.TryGetValue(keyBytes, out var known) ? known.Key : _keys.Read(keyBytes);
 
     private TimeSeries<TKey, TValue> SeriesOf(TKey key, byte[] keyBytes)
     {

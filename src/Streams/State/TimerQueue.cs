@@ -41,7 +41,7 @@ internal sealed class TimerQueue : ICachedSection
     /// <summary>A lower bound for the next due time. It is exact after <see cref="TryTakeDue"/> has failed.</summary>
     public long NextDue => _earliest;
 
-    /// <summary>Adds a timer. Each row must get at most one.</summary>
+    /// <summary>Adds a timer, unless an equal one is pending.</summary>
     public void Add(in RowTimer timer)
     {
         byte[] key =

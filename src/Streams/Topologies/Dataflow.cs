@@ -24,9 +24,10 @@ internal sealed class Dataflow
     private readonly ILookup<string, Step> _writers;
 
     private readonly HashSet<string> _watermarkSources;
+    private readonly HashSet<Step> _tableSteps;
     private readonly HashSet<string> _tableSources;
 
-    public Dataflow(FlowApp app, UpstreamApps upstream)
+    public Dataflow(FlowApp app, UpstreamApps upstream, bool waitsForTables = true)
     {
         App = app;
         _upstream = upstream;
@@ -39,8 +40,9 @@ internal sealed class Dataflow
             .ToLookup(static step => step.Sink!.Name);
         _watermarkSources = SourcesOf(app.Plan.Steps.Where(HasWatermark).SelectMany(UpstreamOf));
 
-        var joins = app.Plan.Steps.Where(CanAwaitTable).ToList();
-        _tableSources = SourcesOf(joins.SelectMany(join => StepsUpTo(join.LookupTable!)));
+        var joins = app.Plan.Steps.Where(step => waitsForTables && CanAwaitTable(step)).ToList();
+        _tableSteps = [.. joins.SelectMany(join => StepsUpTo(join.LookupTable!))];
+        _tableSources = SourcesOf(_tableSteps);
         // Two joins could otherwise hold each other's input.
         WaitingJoins = joins.FindAll(join => !join.TriggerInputs.Any(input => FeedsAwaitedTable(input.Name)));
     }
@@ -49,6 +51,9 @@ internal sealed class Dataflow
 
     /// <summary>The stream-table joins whose stream waits for the tasks that write the table.</summary>
     public IReadOnlyList<Step> WaitingJoins { get; }
+
+    /// <summary>Whether the stream-table join of another application reads the results.</summary>
+    public bool WritesLookupTable { get; init; }
 
     public FlowApp AppOf(Step step) => _apps[step];
 
@@ -65,6 +70,9 @@ internal sealed class Dataflow
 
     /// <summary>Whether the records of a topic reach a table that a stream waits for.</summary>
     public bool FeedsAwaitedTable(string topic) => _tableSources.Contains(topic);
+
+    /// <summary>Whether the results of a step reach a table that a stream waits for, in any application.</summary>
+    public bool FeedsAwaitedTable(Step step) => WritesLookupTable || _tableSteps.Contains(step);
 
     /// <summary>Whether the timestamps in an application's sources are those of this application's records.</summary>
     public bool SharesEventTime(FlowApp other) => other == App || !_upstream.ChangesTimestamps;

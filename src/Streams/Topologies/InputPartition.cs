@@ -16,9 +16,6 @@ internal sealed class InputPartition(TopicPartition partition, TaskGraph graph)
 
     private long? _headTimestamp;
 
-    /// <summary>Whether the last selection preferred this partition to an earlier record that waits.</summary>
-    private bool _overtakes;
-
     public TopicPartition Partition => partition;
 
     /// <summary>Sees each record before it is processed.</summary>
@@ -88,12 +85,11 @@ internal sealed class InputPartition(TopicPartition partition, TaskGraph graph)
     public static InputPartition? Earliest(InputPartition[] inputs)
     {
         var earliest = Earliest(inputs, onlyTables: false);
-        var waits = earliest?.WaitsForTable() == true;
-        if (waits)
-            earliest = Earliest(inputs, onlyTables: true);
-        earliest?._overtakes = waits;
-        return earliest;
+        return earliest?.WaitsForTable() == true ? Earliest(inputs, onlyTables: true) : earliest;
     }
+
+    /// <summary>Whether the next record is earlier than a time. One that is not decoded yet may be.</summary>
+    public bool IsBefore(long time) => !IsEmpty && (_headTimestamp ?? -1) < time;
 
     public void Add(in RawRecord record)
     {
@@ -130,7 +126,6 @@ internal sealed class InputPartition(TopicPartition partition, TaskGraph graph)
         _headTimestamp = null;
         graph.Current = (partition, record.Offset);
         graph.PartitionTime = _isInternal ? PartitionTimeHeader.Read(record.Headers) : AdvancePartitionTime(timestamp);
-        graph.HasOvertaken = _overtakes;
         Observer?.Invoke(record);
         try
         {
@@ -142,7 +137,6 @@ internal sealed class InputPartition(TopicPartition partition, TaskGraph graph)
             throw new StreamsException($"Processing failed for the record at offset {record.Offset} of {partition}: {error.Message}", error);
         }
         graph.PartitionTime = -1;
-        graph.HasOvertaken = false;
     }
 
     private static InputPartition? Earliest(InputPartition[] inputs, bool onlyTables)
@@ -185,7 +179,7 @@ internal sealed class InputPartition(TopicPartition partition, TaskGraph graph)
     {
         foreach (var gate in Gates)
         {
-            if (!gate.Admits(_records.Peek().Offset, Math.Max(HeadTimestamp, PartitionTime)))
+            if (HeadOffset >= gate.Offset)
                 return true;
         }
         return false;

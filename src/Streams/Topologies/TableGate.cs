@@ -8,8 +8,6 @@ internal sealed class TableGate(Step join)
     /// <summary>The table has all rows that were produced before the records below this offset.</summary>
     public long Offset { get; set; }
 
-    /// <summary>The table has all rows whose timestamps are before this time.</summary>
-    public long Time { get; set; } = -1;
-
-    public bool Admits(long offset, long timestamp) => offset < Offset || timestamp < Time;
+    /// <summary>The offset that the gate will have after the lookups that are in flight.</summary>
+    public long RequestedOffset { get; set; }
 }

@@ -35,8 +35,8 @@ internal sealed class TaskGraph
     /// <summary>The time of the current record's source partition if it is out of order there, or else -1.</summary>
     public long PartitionTime { get; set; } = -1;
 
-    /// <summary>Whether the current record has overtaken an earlier one, which waits for a table.</summary>
-    public bool HasOvertaken { get; set; }
+    /// <summary>The inputs whose records can wait for a table.</summary>
+    public InputPartition[] GatedInputs { get; set; } = [];
 
     /// <summary>The clocks of the steps that have a watermark.</summary>
     public Dictionary<Step, StreamClock> Clocks { get; } = [];
@@ -70,11 +70,16 @@ internal sealed class TaskGraph
     {
         var state = new OperatorState(step.StateName!, _openStore(step.StateName!));
         _states.Add(state);
-        if (Environment.Flow?.HasWatermark(step) == true)
+        var flow = Environment.Flow;
+        if (flow?.HasWatermark(step) == true)
             Clocks[step] = new StreamClock(state, () => PartitionTime, clockSection);
+        // The last writer of its input has ended, so nothing needs the history any more.
+        else if (step.LookupTable is not null && StreamClock.IsStoredIn(state, clockSection))
+            Clocks[step] = new StreamClock(state, () => PartitionTime, clockSection) { Watermark = long.MaxValue };
         return new(state, Environment.Counters, Environment.CoalescesUpdates)
         {
             Clock = Clocks.GetValueOrDefault(step),
+            VersionIntervalMs = flow?.FeedsAwaitedTable(step) == true ? Math.Max(1, flow.App.CommitIntervalMs) : null,
         };
     }
 

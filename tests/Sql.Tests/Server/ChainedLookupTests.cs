@@ -1,3 +1,5 @@
+using Platform.Protocol;
+
 namespace Platform.Sql.Tests.Server;
 
 /// <summary>A stream-table join finds the row of the record's time, whichever side has a backlog.</summary>
@@ -18,8 +20,7 @@ public sealed class ChainedLookupTests(DevFixture dev) : QueryChainTest(dev)
         await CreateAsync("TABLE", $"{name}_t", 3);
         var (_, rejection) = await Api.PostAsync("/ksql", Join(name, $"{name}_s", $"{name}_t", "s.k"));
         Assert.Contains("WITH (PARTITIONS=2) AS SELECT, and join the copy", (string?)rejection["message"]);
-        // Without a cache, the copy has each version of a row.
-        var writer = await StartUncachedAsync($"CREATE TABLE {name}_c WITH (PARTITIONS=2) AS SELECT * FROM {name}_t;");
+        var writer = await StartAsync($"CREATE TABLE {name}_c WITH (PARTITIONS=2) AS SELECT * FROM {name}_t;");
         var reader = await StartAsync(Join(name, $"{name}_s", $"{name}_c", key));
 
         await Api.RunAsync($"PAUSE {writer};");
@@ -61,7 +62,7 @@ public sealed class ChainedLookupTests(DevFixture dev) : QueryChainTest(dev)
     }
 
     [Fact]
-    public async Task A_record_finds_a_later_value_if_the_cache_of_the_table_has_dropped_the_one_of_its_time()
+    public async Task The_cache_of_a_joined_table_never_drops_the_first_value_of_a_row()
     {
         await CreateAsync("STREAM", "cached_s", 1);
         await CreateAsync("TABLE", "cached_t", 1);
@@ -73,7 +74,103 @@ public sealed class ChainedLookupTests(DevFixture dev) : QueryChainTest(dev)
 
         await Api.RunAsync($"RESUME {writer};");
 
-        await AwaitRowsAsync("[1]", "SELECT COUNT(*) FROM cached_out;");
+        await AwaitRowsAsync("[1,1]", $"{Totals}cached_out;");
+    }
+
+    [Theory]
+    [InlineData("direct", "t")]
+    [InlineData("copied", "c")]
+    public async Task A_replay_finds_no_row_before_its_insert_or_after_its_deletion(string name, string table)
+    {
+        await CreateAsync("STREAM", $"{name}_s", 1);
+        await CreateAsync("TABLE", $"{name}_t", 1);
+        await ProduceAsync(
+            Row($"{name}_t", "a", 10, n: 1), Row($"{name}_t", "a", 20) with { Value = null },
+            Row($"{name}_t", "a", 30, n: 2), Row($"{name}_t", "a", 40, n: 3));
+        int[] times = [5, 15, 25, 35];
+        await ProduceAsync(times.Select(time => Row($"{name}_s", "a", time, n: time)));
+        var copy = $"SET 'statestore.cache.max.bytes'='0'; CREATE TABLE {name}_c AS SELECT * FROM {name}_t;";
+        await AwaitProcessedAsync(await StartAsync(copy), 4);
+
+        var join = Join(name, $"{name}_s", $"{name}_{table}", "s.k").Replace("JOIN", "LEFT JOIN");
+        await StartAsync($"SET 'auto.offset.reset'='earliest'; {join}");
+
+        await AwaitRowsAsync("[5,null][15,1][25,null][35,2]", $"SELECT wanted, found FROM {name}_out;");
+    }
+
+    [Fact]
+    public async Task A_stream_finds_the_rows_of_a_table_that_was_deleted_and_written_again_by_a_rebuild()
+    {
+        await CreateAsync("STREAM", "redone_s", 1);
+        await CreateAsync("STREAM", "redone_in", 1);
+        var writer = await StartAsync("""
+            SET 'statestore.cache.max.bytes'='0';
+            CREATE TABLE redone_t AS SELECT k, MAX(n) AS n FROM redone_in WHERE n > 0 GROUP BY k;
+            """);
+        await ProduceAsync(Row("redone_in", "a", 10, n: 1));
+        await AwaitRowsAsync("[1]", "SELECT COUNT(*) FROM redone_t;");
+        await Api.RunAsync($"PAUSE {writer};");
+        await ProduceAsync(Row("redone_in", "a", 20, n: 2), Row("redone_in", "a", 30, n: 3));
+        await ProduceAsync(Enumerable.Range(1, 3).Select(n => Row("redone_s", "a", (10 * n) + 1, n: n)));
+        var rebuilt = await Api.RunAsync($"REBUILD {writer};");
+        Assert.Contains("tombstones", rebuilt.ToJsonString());
+        await AwaitProcessedAsync(writer, 3);
+
+        await StartAsync($"SET 'auto.offset.reset'='earliest'; {Join("redone", "redone_s", "redone_t", "s.k")}");
+
+        await AwaitRowsAsync("[3,3]", $"{Totals}redone_out;");
+    }
+
+    [Fact]
+    public async Task A_stream_that_waits_for_a_terminated_query_continues_without_its_rows()
+    {
+        await CreateAsync("STREAM", "freed_s", 1);
+        await CreateAsync("TABLE", "freed_t", 1);
+        var writer = await StartAsync("CREATE TABLE freed_c AS SELECT * FROM freed_t;");
+        var reader = await StartAsync(Join("freed", "freed_s", "freed_c", "s.k").Replace("JOIN", "LEFT JOIN"));
+        await Api.RunAsync($"PAUSE {writer};");
+        await ProduceAsync(Row("freed_t", "a", 0));
+        await ProduceAsync(Row("freed_s", "a", 1, n: 1));
+        await AwaitLagAsync(reader, 1);
+        Assert.EndsWith("without its missing results, terminate it.", (string?)(await ExplainAsync(reader))["warning"]);
+
+        await Api.RunAsync($"TERMINATE {writer};");
+
+        await AwaitRowsAsync("[1,null]", "SELECT wanted, found FROM freed_out;");
+    }
+
+    [Fact]
+    public async Task A_stream_does_not_wait_for_a_paused_query_without_lag_whose_offsets_have_expired()
+    {
+        await CreateAsync("STREAM", "lapsed_s", 2);
+        await CreateAsync("TABLE", "lapsed_t", 2);
+        var writer = await StartAsync("CREATE TABLE lapsed_c AS SELECT * FROM lapsed_t;");
+        await StartAsync(Join("lapsed", "lapsed_s", "lapsed_c", "s.k"));
+        await ProduceAsync(Row("lapsed_t", "a", 10));
+        await AwaitRowsAsync("[1]", "SELECT COUNT(*) FROM lapsed_c;");
+        await Api.RunAsync($"PAUSE {writer};");
+        var group = (string)(await ExplainAsync(writer))["consumerGroupId"]!;
+        await Eventually.EqualAsync(ErrorCode.None, async () => (await Admin.DeleteGroupsAsync([group]))[0].Error);
+
+        await ProduceAsync(Row("lapsed_s", "a", 20));
+
+        await AwaitRowsAsync("[1,1]", $"{Totals}lapsed_out;");
+    }
+
+    [Fact]
+    public async Task A_stream_with_a_negative_idle_time_does_not_wait_for_its_table()
+    {
+        await CreateAsync("STREAM", "hasty_s", 1);
+        await CreateAsync("TABLE", "hasty_t", 1);
+        var writer = await StartAsync("CREATE TABLE hasty_c AS SELECT * FROM hasty_t;");
+        var join = Join("hasty", "hasty_s", "hasty_c", "s.k").Replace("JOIN", "LEFT JOIN");
+        await StartAsync($"SET 'max.task.idle.ms'='-1'; {join}");
+        await Api.RunAsync($"PAUSE {writer};");
+
+        await ProduceAsync(Row("hasty_t", "a", 0));
+        await ProduceAsync(Row("hasty_s", "a", 1, n: 1));
+
+        await AwaitRowsAsync("[1,null]", "SELECT wanted, found FROM hasty_out;");
     }
 
     [Fact]
@@ -133,24 +230,20 @@ public sealed class ChainedLookupTests(DevFixture dev) : QueryChainTest(dev)
           FROM {stream} s JOIN {table} t ON {key} = t.k;
         """;
 
-    private async Task<string> StartUncachedAsync(string statement)
-    {
-        var results = await Api.RunAsync($"SET 'cache.max.bytes.buffering'='0'; {statement}");
-        return (string)results.AsArray()[^1]!["commandStatus"]!["queryId"]!;
-    }
-
-    // Each row is created, looked up, updated, looked up again, and deleted.
+    // Each row is created, looked up, updated, looked up again, and deleted. A step spans a commit interval.
     private async Task ProduceHistoryAsync(string stream, string table)
     {
-        var keys = Enumerable.Range(0, Keys).Select(static n => (Name: $"{n}", Time: 10L * n)).ToList();
+        const long Step = 2_000;
+        var keys = Enumerable.Range(0, Keys).Select(static n => (Name: $"{n}", Time: 10 * Step * n)).ToList();
         await ProduceAsync(keys.SelectMany(key => new[]
         {
-            Row(table, key.Name, key.Time, n: 1), Row(table, key.Name, key.Time + 2, n: 2),
-            Row(table, key.Name, key.Time + 4) with { Value = null },
+            Row(table, key.Name, key.Time, n: 1), Row(table, key.Name, key.Time + (2 * Step), n: 2),
+            Row(table, key.Name, key.Time + (4 * Step)) with { Value = null },
         }));
         await ProduceAsync(keys.SelectMany(key => new[]
         {
-            Row(stream, key.Name, key.Time + 1, key.Name, n: 1), Row(stream, key.Name, key.Time + 3, key.Name, n: 2),
+            Row(stream, key.Name, key.Time + Step, key.Name, n: 1),
+            Row(stream, key.Name, key.Time + (3 * Step), key.Name, n: 2),
         }));
     }
 }

@@ -25,7 +25,7 @@ public sealed class ChainedWindowTests(DevFixture dev) : QueryChainTest(dev)
         await Api.RunAsync($"PAUSE {writer};");
         await ProduceAsync(Backlog($"{name}_in"));
 
-        Assert.Contains($"the query {writer} computes", (string?)(await ExplainAsync(reader))["warning"]);
+        Assert.Contains($"the query {writer} has lag", (string?)(await ExplainAsync(reader))["warning"]);
         await Api.RunAsync($"RESUME {writer};");
 
         await AwaitAllWindowsAsync($"{name}_counts");

@@ -18,7 +18,7 @@ public abstract class QueryChainTest(DevFixture dev) : ClientQueryTest(dev)
 
     /// <summary>Returns the id of the query.</summary>
     protected async Task<string> StartAsync(string statement) =>
-        (string)(await Api.RunAsync(statement))[0]!["commandStatus"]!["queryId"]!;
+        (string)(await Api.RunAsync(statement)).AsArray()[^1]!["commandStatus"]!["queryId"]!;
 
     protected ProducerRecord Row(string topic, string key, long timeMs, string v = "", int n = 0) =>
         RecordOf(topic, $"{{'v':'{v}','n':{n}}}", key) with { Timestamp = _startMs + timeMs };
