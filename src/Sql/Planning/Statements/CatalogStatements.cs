@@ -91,10 +91,11 @@ internal static class CatalogStatements
         if (readers.Count > 0 && query.Kind != QueryKind.SourceTable)
         {
             throw new SqlException($"The query {query.Id} cannot be rebuilt, because these queries would process its "
-                + $"results twice: {string.Join(", ", readers.Select(reader => reader.Id))}. To continue with new "
-                + $"records and empty state, terminate {query.Id} and repeat its statement, with OR REPLACE if it is "
-                + "a CREATE. To compute all results again, "
-                + $"drop those queries and the {query.Sink} with DELETE TOPIC, and create them again.");
+                + $"results twice: {string.Join(", ", readers.Select(reader => reader.Id))}. To skip the input "
+                + $"up to now and continue with empty state, terminate {query.Id} and repeat its statement after "
+                + "SET 'auto.offset.reset'='latest', with OR REPLACE if it is a CREATE. To compute all results again, "
+                + $"drop those queries and the {query.Sink} with DELETE TOPIC, and create them again after "
+                + "SET 'auto.offset.reset'='earliest'.");
         }
         var repeats = IsSinkAsStream(query.Sink) ? $" The {query.Sink} then has its earlier records twice." : "";
         var effect = $"The query {query.Id} reads its input again with empty state, and writes its results again.";
