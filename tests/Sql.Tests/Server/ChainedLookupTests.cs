@@ -8,6 +8,8 @@ public sealed class ChainedLookupTests(DevFixture dev) : QueryChainTest(dev)
 {
     private const int Keys = 200;
 
+    private const string DefaultCache = "SET 'statestore.cache.max.bytes'='10000000'; SET 'commit.interval.ms'='2000';";
+
     /// <summary>The n of each stream record is that of the row that it must find.</summary>
     private const string Totals = "SELECT COUNT(*), COUNT(*) FILTER (WHERE wanted = found) FROM ";
 
@@ -20,7 +22,8 @@ public sealed class ChainedLookupTests(DevFixture dev) : QueryChainTest(dev)
         await CreateAsync("TABLE", $"{name}_t", 3);
         var (_, rejection) = await Api.PostAsync("/ksql", Join(name, $"{name}_s", $"{name}_t", "s.k"));
         Assert.Contains("WITH (PARTITIONS=2) AS SELECT, and join the copy", (string?)rejection["message"]);
-        var writer = await StartAsync($"CREATE TABLE {name}_c WITH (PARTITIONS=2) AS SELECT * FROM {name}_t;");
+        var writer = await StartAsync(
+            $"{DefaultCache} CREATE TABLE {name}_c WITH (PARTITIONS=2) AS SELECT * FROM {name}_t;");
         var reader = await StartAsync(Join(name, $"{name}_s", $"{name}_c", key));
 
         await Api.RunAsync($"PAUSE {writer};");
@@ -66,7 +69,7 @@ public sealed class ChainedLookupTests(DevFixture dev) : QueryChainTest(dev)
     {
         await CreateAsync("STREAM", "cached_s", 1);
         await CreateAsync("TABLE", "cached_t", 1);
-        var writer = await StartAsync("CREATE TABLE cached_c AS SELECT * FROM cached_t;");
+        var writer = await StartAsync($"{DefaultCache} CREATE TABLE cached_c AS SELECT * FROM cached_t;");
         await StartAsync(Join("cached", "cached_s", "cached_c", "s.k"));
         await Api.RunAsync($"PAUSE {writer};");
         await ProduceAsync(Row("cached_t", "a", 10, n: 1), Row("cached_t", "a", 30, n: 2));
@@ -89,11 +92,11 @@ public sealed class ChainedLookupTests(DevFixture dev) : QueryChainTest(dev)
             Row($"{name}_t", "a", 30, n: 2), Row($"{name}_t", "a", 40, n: 3));
         int[] times = [5, 15, 25, 35];
         await ProduceAsync(times.Select(time => Row($"{name}_s", "a", time, n: time)));
-        var copy = $"SET 'statestore.cache.max.bytes'='0'; CREATE TABLE {name}_c AS SELECT * FROM {name}_t;";
+        var copy = $"CREATE TABLE {name}_c AS SELECT * FROM {name}_t;";
         await AwaitProcessedAsync(await StartAsync(copy), 4);
 
         var join = Join(name, $"{name}_s", $"{name}_{table}", "s.k").Replace("JOIN", "LEFT JOIN");
-        await StartAsync($"SET 'auto.offset.reset'='earliest'; {join}");
+        await StartAsync(join);
 
         await AwaitRowsAsync("[5,null][15,1][25,null][35,2]", $"SELECT wanted, found FROM {name}_out;");
     }
@@ -103,10 +106,8 @@ public sealed class ChainedLookupTests(DevFixture dev) : QueryChainTest(dev)
     {
         await CreateAsync("STREAM", "redone_s", 1);
         await CreateAsync("STREAM", "redone_in", 1);
-        var writer = await StartAsync("""
-            SET 'statestore.cache.max.bytes'='0';
-            CREATE TABLE redone_t AS SELECT k, MAX(n) AS n FROM redone_in WHERE n > 0 GROUP BY k;
-            """);
+        var writer = await StartAsync(
+            "CREATE TABLE redone_t AS SELECT k, MAX(n) AS n FROM redone_in WHERE n > 0 GROUP BY k;");
         await ProduceAsync(Row("redone_in", "a", 10, n: 1));
         await AwaitRowsAsync("[1]", "SELECT COUNT(*) FROM redone_t;");
         await Api.RunAsync($"PAUSE {writer};");
@@ -116,7 +117,7 @@ public sealed class ChainedLookupTests(DevFixture dev) : QueryChainTest(dev)
         Assert.Contains("tombstones", rebuilt.ToJsonString());
         await AwaitProcessedAsync(writer, 3);
 
-        await StartAsync($"SET 'auto.offset.reset'='earliest'; {Join("redone", "redone_s", "redone_t", "s.k")}");
+        await StartAsync(Join("redone", "redone_s", "redone_t", "s.k"));
 
         await AwaitRowsAsync("[3,3]", $"{Totals}redone_out;");
     }
