@@ -57,9 +57,7 @@ public sealed class SkewedInputTests
     [Fact]
     public void A_stream_that_lags_behind_its_table_finds_the_rows_of_its_time()
     {
-        var topology = new Topology("skew");
-        topology.Stream<string, string>("left").Repartition(partitions: 1)
-            .LeftJoin(topology.Table<string, string>("right"), static (record, row) => $"{record}+{row}").To("out");
+        var topology = Lookup();
         for (var seed = 0; seed < Seeds; seed++)
         {
             var random = new Random(seed);
@@ -87,6 +85,31 @@ public sealed class SkewedInputTests
             Assert.Equal($"seed {seed}: {sorted.Finish()}", $"seed {seed}: {skewed.Finish()}");
             Assert.InRange(skewed.StoredEntries - sorted.StoredEntries, 0, BookkeepingEntries);
         }
+    }
+
+    [Fact]
+    public void A_row_with_a_timestamp_in_the_future_does_not_expire_the_history_of_other_rows()
+    {
+        var run = new Run(Lookup(), isHeld: true);
+        run.Environment.Now = 100;
+        run.Write(new("right", "ahead", "first", 0));
+        run.Write(new("right", "ahead", "second", TimeSpan.MillisecondsPerHour));
+        run.Advance(LastTime);
+
+        run.Environment.Now = 400;
+        run.Write(new("right", "key", "old", 200));
+        run.Write(new("right", "key", "new", 300));
+        run.Write(new("left", "key", "record", 250));
+
+        Assert.Contains(Convert.ToHexString("record+old"u8), run.Finish());
+    }
+
+    private static Topology Lookup()
+    {
+        var topology = new Topology("skew");
+        topology.Stream<string, string>("left").Repartition(partitions: 1)
+            .LeftJoin(topology.Table<string, string>("right"), static (record, row) => $"{record}+{row}").To("out");
+        return topology;
     }
 
     private static Topology Build(string kind, long sizeMs, long graceMs)
@@ -131,6 +154,8 @@ public sealed class SkewedInputTests
             _isHeld = isHeld;
             _task = Start();
         }
+
+        public TaskEnvironment Environment => _task.Graphs.First().Environment;
 
         public int StoredEntries => _stores.Values.Sum(static store => store.Scan([], [byte.MaxValue]).Count());
 
@@ -177,6 +202,7 @@ public sealed class SkewedInputTests
             {
                 OpenGlobalStore = StoreOf,
                 Counters = _counters,
+                Now = LastTime,
                 Flow = _isHeld ? new Dataflow(new(_topology.Plan, false, 0), UpstreamApps.None) : null,
             };
             return new(_topology.Plan, environment, StoreOf, _output.Add);

@@ -96,17 +96,18 @@ public sealed partial class KStream<TKey, TValue>
             var canLag = task.Environment.Flow is { } flow && step.TriggerInputs.Any(flow.IsRelayed);
             task.OutletOf(left).Add(
                 (in record) => joiner.ProcessStream(record, Math.Max(record.Timestamp, task.PartitionTime)));
-            task.OutletOf(table.Step).Add(
-                (in record) => joiner.ProcessTable(record, BacklogBefore(record.Timestamp, task, canLag)));
+            task.OutletOf(table.Step).Add((in record) =>
+            {
+                // One row in the future would expire the history of all updates until then.
+                var time = Math.Min(record.Timestamp, task.Environment.Now);
+                joiner.ProcessTable(record, time, BacklogBefore(time, task, canLag));
+            });
         };
         return new(Topology, step, table.KeySerde);
     }
 
     private static StreamBacklog BacklogBefore(long timestamp, TaskGraph task, bool canLag)
     {
-        // One row in the far future would expire the history of all later updates.
-        if (timestamp > task.Environment.MaxTimestamp)
-            return StreamBacklog.None;
         foreach (var input in task.GatedInputs)
         {
             if (!input.IsInternal && input.IsBefore(timestamp))

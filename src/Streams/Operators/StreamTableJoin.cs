@@ -26,14 +26,14 @@ internal sealed class StreamTableJoin<TKey, TLeft, TRight, TResult>(
             output.Forward(record.WithValue(join(record.Value, right.Value)));
     }
 
-    public void ProcessTable(in StreamRecord<TKey, Change<TRight>> record, StreamBacklog backlog)
+    public void ProcessTable(in StreamRecord<TKey, Change<TRight>> record, long time, StreamBacklog backlog)
     {
         var row = _table.Find(record.Key);
-        _history?.Truncate(row, record.Timestamp);
+        _history?.Truncate(row, time);
         // Users often load a table after the stream that a repartitioning join enriches, and expect matches.
         if (backlog == StreamBacklog.Overtaken || (backlog == StreamBacklog.Possible && row.Value.HasValue))
-            _history?.Add(row, record.Timestamp);
-        _table.Set(row, values.Copy(record.Value.New), record.Timestamp);
+            _history?.Add(row, time);
+        _table.Set(row, values.Copy(record.Value.New), _history is null ? record.Timestamp : time);
     }
 
     private Optional<TRight> Find(TKey key, long time)

@@ -109,7 +109,7 @@ internal sealed class WatermarkReader(AppRuntime app, List<Step> upstream, IRead
         var watermark = backlogTimes.Count == 0
             ? latestTimestamp
             : backlogTimes.Min() - upstream.Sum(static step => step.ResultDelayMs);
-        return new(watermark, await EndsOfAsync(inputs.Where(_flow.IsRelayed), cancellation));
+        return new(watermark, await EndsOfAsync(_flow.App, inputs.Where(_flow.IsRelayed), cancellation));
 
         void AddBacklog(FlowApp owner, long? time)
         {
@@ -122,7 +122,7 @@ internal sealed class WatermarkReader(AppRuntime app, List<Step> upstream, IRead
     private async Task<long?> AwaitInputAsync(
         FlowApp owner, IEnumerable<TopicUse> topics, bool awaitsBacklog, CancellationToken cancellation)
     {
-        var ends = await EndsOfAsync(topics, cancellation);
+        var ends = await EndsOfAsync(owner, topics, cancellation);
         while (true)
         {
             var commits = await PollAsync(owner, next => Lagging(ends, next).Count == 0, SourceCommits, cancellation);
@@ -130,7 +130,7 @@ internal sealed class WatermarkReader(AppRuntime app, List<Step> upstream, IRead
             if (lagging.Count == 0 || !awaitsBacklog)
                 return lagging.Min(long? (partition) => PartitionTimeOf(owner, partition, commits));
             // A topic that was truncated or replaced may never reach its former end.
-            var current = await EndsOfAsync(topics, cancellation);
+            var current = await EndsOfAsync(owner, topics, cancellation);
             foreach (var partition in lagging)
                 ends[partition] = Math.Min(ends[partition], current.GetValueOrDefault(partition));
         }
@@ -178,12 +178,15 @@ internal sealed class WatermarkReader(AppRuntime app, List<Step> upstream, IRead
 
     // The partition counts are read each time, because an added partition can have records before it has a task.
     private async Task<Dictionary<TopicPartition, long>> EndsOfAsync(
-        IEnumerable<TopicUse> topics, CancellationToken cancellation)
+        FlowApp owner, IEnumerable<TopicUse> topics, CancellationToken cancellation)
     {
         var partitions = new List<TopicPartition>();
         var names = topics.Select(static topic => topic.Name).Distinct();
         foreach (var topic in await app.Admin.DescribeTopicsAsync(names, cancellation))
         {
+            // Another application has no backlog in a topic that was deleted.
+            if (topic.Error == ErrorCode.UnknownTopicOrPartition && owner != _flow.App)
+                continue;
             KafkaException.ThrowIfError(topic.Error, $"describing the topic {topic.Name}");
             partitions.AddRange(topic.Partitions.Select(partition => new TopicPartition(topic.Name, partition.Index)));
         }

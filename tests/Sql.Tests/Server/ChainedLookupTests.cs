@@ -159,6 +159,22 @@ public sealed class ChainedLookupTests(DevFixture dev) : QueryChainTest(dev)
     }
 
     [Fact]
+    public async Task A_stream_does_not_wait_for_a_query_whose_source_was_deleted()
+    {
+        await CreateAsync("STREAM", "orphan_s", 1);
+        await CreateAsync("TABLE", "orphan_t", 1);
+        await StartAsync("CREATE TABLE orphan_c AS SELECT * FROM orphan_t;");
+        await StartAsync(Join("orphan", "orphan_s", "orphan_c", "s.k"));
+        await ProduceAsync(Row("orphan_t", "a", 10));
+        await AwaitRowsAsync("[1]", "SELECT COUNT(*) FROM orphan_c;");
+        await Admin.DeleteTopicsAsync(["orphan_t"]);
+
+        await ProduceAsync(Row("orphan_s", "a", 20));
+
+        await AwaitRowsAsync("[1,1]", $"{Totals}orphan_out;");
+    }
+
+    [Fact]
     public async Task A_stream_with_a_negative_idle_time_does_not_wait_for_its_table()
     {
         await CreateAsync("STREAM", "hasty_s", 1);
