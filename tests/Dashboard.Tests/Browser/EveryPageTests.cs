@@ -148,7 +148,7 @@ public sealed class EveryPageTests(Chromium chromium) : ConsolePage(chromium)
         await Page.OpenAsync("/c/test");
         await Page.Keyboard.PressAsync("Control+k");
         await Page.FillAsync("#palette", "archive");
-        await Page.ClickAsync("#palette-found li");
+        await Page.Locator("#palette-0", new() { HasText = "archive" }).ClickAsync();
 
         await Expect(Page).ToHaveTitleAsync("archive · test · Platform");
     }
