@@ -79,7 +79,7 @@ class Hosts:
         _shell(f"ip link add lan type bridge; ip address add {OPERATOR_ADDRESS}/24 dev lan; ip link set lan up")
         (Path.cwd() / "bin").mkdir()
         (Path.cwd() / "bin/platform").symlink_to(binary)
-        os.environ["PATH"] = f"{Path.cwd()}/bin:{Path(__file__).parent}/bin:{os.environ['PATH']}"
+        os.environ["PATH"] = f"{Path.cwd()}/bin:{Path(__file__).parent}/commands:{os.environ['PATH']}"
         os.environ["YEAR_HOSTS"] = str(self._root)
         os.environ["YEAR_UNITS"] = str(ROOT / "deploy/debian")
 
