@@ -23,10 +23,12 @@ publish() {
 
 # run NAME TIERS COMMAND...: runs a `dotnet test` command. Prints its output at the end, so that two runs do not mix.
 run() {
-  local output=$results/$1.txt TIMEFORMAT="$1: %0R s elapsed, %0U s user, %0S s system"
+  local output=$results/$1.txt TIMEFORMAT="$1: %0R s elapsed, %0U s user, %0S s system" settings=()
+  # A long test runs a cluster or a build. Several of them in each project would make each other time out.
+  [ "$2" != long ] || settings=(-- xUnit.ParallelizeTestCollections=false)
   # A test that hangs fails by name instead of blocking the run.
   { time TEST_TIERS=$2 "${@:3}" --no-build --blame-hang-timeout "${hang_timeout:-10m}" --blame-hang-dump-type none \
-      --logger trx --results-directory "$results/$1"; } >"$output" 2>&1 || touch "$output.failed"
+      --logger trx --results-directory "$results/$1" "${settings[@]}"; } >"$output" 2>&1 || touch "$output.failed"
   flock "$results" cat "$output"
 }
 
@@ -38,6 +40,7 @@ start_simulator() {
 # run_projects TIERS: two projects at a time, beside the simulator. More only slow each other down. The longest start first.
 run_projects() {
   local longest=(Compatibility Dashboard.Tests Platform.Tests Broker.Tests Connectors.Tests Connect.Tests Sql.Tests)
+  [ "$1" != long ] || longest=(Chaos Compatibility Connect.Tests Install)
   export -f run
   export results hang_timeout
   { printf '%s\n' "${longest[@]}"; grep -l IsTestProject tests/*/*.csproj | cut -d / -f 2; } \

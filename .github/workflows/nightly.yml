@@ -13,7 +13,7 @@ jobs:
     container:
       image: buildpack-deps:bookworm
       options: --privileged --init
-    timeout-minutes: 240
+    timeout-minutes: 360
     steps:
       - uses: actions/checkout@v5
         with:
