@@ -115,8 +115,12 @@ def poll_interval_exceeded(stage: Stage, name: str) -> str:
 
     https://github.com/joowani/kq/issues/15
     """
-    busy_topic(stage, name)
+    stage.topic(name)
+    stage.producer.produce(name, "{}", partition=0)
     consumer = stage.java(name, seconds=0.03, kind="evicted")
+    # Records that pile up while a busy machine starts the JVM would make the very first batch too long.
+    stage.wait_for_commit(name, name)
+    stage.traffic(name, per_second=10)
     run_healthily(stage, name)
     for number in range(3000):
         stage.producer.produce(name, "{}", str(number))
