@@ -111,6 +111,8 @@ internal static class GroupBuilder
             ? before.Run.WithMembers(partitions, isFirstSample, AreMembersNew(before, now), nowMs)
             : before.Run.WithoutMembers(nowMs);
         run = run with { Declared = now.Workload };
+        if (isRunning && now.CommittedAtMs == nowMs)
+            run = run with { MembersSeenAtMs = nowMs };
         now = now with { Activity = before.Activity.Next(hasMembers, now.AdvancedAtMs == nowMs, nowMs), Run = run };
         // The lag that accumulated before the consumers started says nothing about their speed.
         return run.ResumedAtMs == nowMs ? now with { LagHistory = [], LagSlope = null } : now;

@@ -14,13 +14,19 @@ internal readonly record struct GroupRun
     /// <summary>An application that stays for this long after it has caught up is a service.</summary>
     private const long ServiceIdleMs = 120_000;
 
+    /// <summary>After this many consecutive runs like a job, a late exit is more likely a slow host.</summary>
+    private const int RunsOfKnownJob = 2;
+
     /// <summary>The type that a user has declared, which replaces the inference from the runs.</summary>
     public WorkloadType Declared { get; init; }
 
-    public bool IsBatchJob => Declared == WorkloadType.Undeclared ? HasEndedLikeJob : Declared == WorkloadType.BatchJob;
+    public bool IsBatchJob => Declared == WorkloadType.Undeclared ? JobRuns > 0 : Declared == WorkloadType.BatchJob;
 
-    /// <summary>Whether the latest complete run ended as soon as the group had caught up.</summary>
-    private bool HasEndedLikeJob { get; init; }
+    /// <summary>The last sample that found members. They may have left at any time before the next one.</summary>
+    public long MembersSeenAtMs { get; init; }
+
+    /// <summary>How many of the latest complete runs ended like a job, up to <see cref="RunsOfKnownJob"/>.</summary>
+    private int JobRuns { get; init; }
 
     /// <summary>When consumers started after none were expected. A stall cannot begin earlier.</summary>
     public long ResumedAtMs { get; private init; }
@@ -62,7 +68,7 @@ internal readonly record struct GroupRun
         {
             run = new GroupRun
             {
-                HasEndedLikeJob = HasEndedLikeJob,
+                JobRuns = JobRuns,
                 StartedAtMs = nowMs,
                 ResumedAtMs = IsBatchJob || StartedAtMs is null ? nowMs : ResumedAtMs,
                 WasService = IsService,
@@ -86,10 +92,11 @@ internal readonly record struct GroupRun
     {
         if (StartedAtMs is null || EndedAtMs is not null)
             return this;
-        var isDone = nowMs - CaughtUpAtMs <= MaxIdleBeforeExitMs || nowMs - PassedStartAtMs <= MaxIdleBeforeExitMs;
+        var maxIdleMs = JobRuns == RunsOfKnownJob ? ServiceIdleMs : MaxIdleBeforeExitMs;
+        var isDone = MembersSeenAtMs - CaughtUpAtMs <= maxIdleMs || MembersSeenAtMs - PassedStartAtMs <= maxIdleMs;
         // A consumer that exits on a record advances that partition only before its first restart.
         var isJob = isDone && LatestStart.HasAdvanced && IsStartObserved && !IsService && !WasService;
-        return this with { EndedAtMs = nowMs, HasEndedLikeJob = isJob };
+        return this with { EndedAtMs = nowMs, JobRuns = isJob ? Math.Min(JobRuns + 1, RunsOfKnownJob) : 0 };
     }
 
     // Each partition must advance in this run. Otherwise a consumer that keeps crashing on one would pass for a job.

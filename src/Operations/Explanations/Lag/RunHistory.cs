@@ -51,13 +51,19 @@ public sealed class RunHistory
         _facts.Partitions.Any(partition => partition.OldestUnread - SinceLastExit > _facts.StallLimit);
 
     /// <summary>
-    /// Whether an undeclared group has repeatedly left cleanly, the last time after the backlog of its start. Such runs
-    /// are no evidence of a crash loop.
+    /// Whether an undeclared group has left cleanly twice, and has consumed the backlog of the first of these runs.
+    /// Such runs are no evidence of a crash loop. The offsets may have been read before the second run.
     /// </summary>
-    internal bool HasCompletedRuns => !_facts.IsWorkloadDeclared
-        && _runs is [.., { IsExitClean: true }, { IsExitClean: true, StartAge: { } startAge }]
-        && _facts.Partitions.All(partition =>
-            partition.Lag == 0 || (partition.OldestUnread ?? partition.StandsStill) <= startAge + StartupTime);
+    internal bool HasCompletedRuns
+    {
+        get
+        {
+            if (_facts.IsWorkloadDeclared || _runs is not [.., { IsExitClean: true } previous, { IsExitClean: true }])
+                return false;
+            var maxAge = (previous.StartAge ?? previous.EndAge) + StartupTime;
+            return _facts.Partitions.All(one => one.Lag == 0 || (one.OldestUnread ?? one.StandsStill) <= maxAge);
+        }
+    }
 
     private TimeSpan? StartOfRun(TimeSpan arrivalAge)
     {
