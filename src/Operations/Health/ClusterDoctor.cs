@@ -94,7 +94,7 @@ public sealed class ClusterDoctor : IAsyncDisposable
             await WatchAsync(Interval, cancellation);
         }
         var examination = await ExamineWithBalancerAsync(group, cancellation);
-        return group is null ? WithUndecidedGroups(examination) : examination;
+        return group is null ? await WithUndecidedGroupsAsync(examination, cancellation) : examination;
     }
 
     /// <summary>Tells what is wrong by what was seen until now.</summary>
@@ -273,13 +273,18 @@ public sealed class ClusterDoctor : IAsyncDisposable
     private static IEnumerable<string> UndecidedGroups(ClusterSnapshot snapshot) => snapshot.Groups
         .Where(group => LaggingGroupsRule.IsUndecided(group, snapshot.Limits)).Select(static group => group.GroupId);
 
-    private Examination WithUndecidedGroups(Examination examination)
+    internal async Task<Examination> WithUndecidedGroupsAsync(Examination examination, CancellationToken cancellation)
     {
-        var reported = ReportedGroups(examination.Complaints);
-        var undecided = UndecidedGroups(_monitor.Current.Snapshot!).Except(reported).ToList();
+        var snapshot = _monitor.Current.Snapshot!;
+        var undecided = UndecidedGroups(snapshot).Except(ReportedGroups(examination.Complaints)).ToList();
         if (undecided.Count == 0)
             return examination;
         var unknown = UncheckedRule.Undecided(undecided);
+        // A throttled consumer may commit too rarely for a trend, but the brokers have measured its throttle time.
+        var facts = await Task.WhenAll(undecided.Take(LaggingGroupsRule.MaxExplainedGroups)
+            .Select(group => LagFactsAsync(snapshot, group, cancellation)));
+        if (facts.OfType<LagFacts>().Select(MemberRules.Throttled).OfType<Cause>().FirstOrDefault() is { } throttle)
+            unknown = unknown with { Summary = $"{unknown.Summary} {throttle.Answer}", NextStep = throttle.NextStep };
         var others = examination.Complaints.Where(complaint => complaint.Finding.Key != unknown.Key);
         examination = examination with { Complaints = [.. others, new(unknown, Explanation.None)] };
         return examination.Status == HealthLevel.Healthy

@@ -1,4 +1,5 @@
 using Microsoft.Playwright;
+using Platform.Operations.Diagnosis;
 using static Microsoft.Playwright.Assertions;
 
 namespace Platform.Dashboard.Tests.Browser;
@@ -73,6 +74,26 @@ public sealed class WhyLagTests(Chromium chromium, LaggingGroups groups) : IClas
         var wholeCluster = await ExamineAsync(group: null);
         Assert.Contains(wholeCluster.Complaints, static complaint => complaint.Finding.Summary == "Group flapping is unstable."
             && complaint.Explanation.Causes[0].RuleId == "flapping-member");
+    }
+
+    [Fact]
+    [Trait("Suite", "Slow")]
+    public async Task The_doctor_names_a_quota_although_its_watch_is_too_short_for_a_trend()
+    {
+        await using var doctor = new ClusterDoctor(new DashboardOptions
+        {
+            BootstrapServers = groups.BootstrapServers,
+            TimeProvider = new HastyClock { Ahead = TimeSpan.FromHours(2) },
+            Alerts = new() { Standstill = TimeSpan.FromHours(1), Lag = TimeSpan.FromDays(1) },
+        });
+
+        await Eventually.TrueAsync(async () =>
+        {
+            var watched = await doctor.ExamineAsync(TimeSpan.Zero, group: null, default);
+            var examination = await doctor.WithUndecidedGroupsAsync(watched, default);
+            return examination.Complaints.Any(static one => one.Finding.Level == HealthLevel.Unknown
+                && one.Finding.Summary.Contains("A quota throttles each request of throttled-reader"));
+        });
     }
 
     private async Task<Examination> ExamineAsync(string? group)
