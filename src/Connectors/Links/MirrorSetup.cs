@@ -53,12 +53,13 @@ internal sealed class MirrorSetup(LinkState state)
     {
         var problems = new List<Difference>();
         var missing = new List<MirrorTopic>();
-        var isReversed = Settings.Config.Get(ClusterLinkConnector.IsReversed);
+        // The topics that this link has made writable stay so, also after they have moved on to its source.
+        var reverses = Settings.Config.Get(ClusterLinkConnector.IsReversed) && state.IsFollowing;
         foreach (var source in sources)
         {
             if (!targets.TryGetValue(source.Name, out var target))
                 missing.Add(source);
-            else if (isReversed && LinkRules.IsFormerMirror(source, target))
+            else if (reverses && target.Link != Settings.Link && LinkRules.IsFormerMirror(source, target))
                 problems.AddRange(await ReverseAsync(source, target, cancellation));
             else if (target.Link != Settings.Link && state.IsFollowing && !IsLogOfServer(target.Name))
                 problems.Add(ConflictOf(target));

@@ -202,4 +202,23 @@ public sealed class CutoverTests(CliFolder cli, ClusterPair clusters) : LinkTest
         await SendAsync("third");
         Assert.Equal([3], await Source.OffsetsAsync(Name, OffsetSpec.Latest));
     }
+
+    [Fact]
+    public async Task A_reversed_link_that_has_stopped_does_not_reverse_its_topic_after_the_way_back()
+    {
+        await Source.CreateTopicAsync(Name);
+        await using var link = StartLink("reverse=true");
+        await UntilEqualAsync();
+        Assert.Equal(0, (await RunAsync("failover")).ExitCode);
+        await Target.SendAsync(Record(Name, 0, "second"));
+        await using var back = new RunningLink(Name, Target.Servers, Source.Client, $"topics={Name}", "reverse=true");
+        await Eventually.EqualAsync("0:second", () => Source.ValuesAsync(Name));
+
+        await CliCluster.SucceedAsync($"links failover {Name} -b {Source.Servers}");
+
+        // The refresh that reports this topic has also seen the first one stop in the source.
+        await Source.CreateTopicAsync(Name + "later");
+        await UntilDescribedAsync("all topics of the link have stopped");
+        Assert.Contains("platform.mirror.stopped=failover", await Target.OwnConfigsAsync(Name));
+    }
 }
