@@ -36,8 +36,9 @@ internal sealed class ConnectorImport(Worker worker)
     private static bool IsLink(ConnectorEntry connector) => ((string[])[LinkCreation.ConnectorClass, "ClusterLink"])
         .Contains(connector.Properties.GetValueOrDefault(ConnectorKeys.Class.Name, "").Trim().Split('.')[^1]);
 
-    private static bool HasSameConfigs(ConnectorEntry left, ConnectorEntry right) =>
-        left.Properties.ToHashSet().SetEquals(right.Properties);
+    private static List<string> DifferentConfigs(ConnectorEntry left, ConnectorEntry right) =>
+        [.. left.Properties.Except(right.Properties).Concat(right.Properties.Except(left.Properties))
+            .Select(static config => config.Key).Distinct().Order(StringComparer.Ordinal)];
 
     private static string? TextOf(ReadOnlyMemory<byte>? bytes) =>
         bytes is { } present ? Encoding.UTF8.GetString(present.Span) : null;
@@ -106,6 +107,11 @@ internal sealed class ConnectorImport(Worker worker)
         return handover.Progress.Count == 0 || (written.Count > 0 && !written.Any(handover.Topics.ContainsKey));
     }
 
+    // A stopped connector that has used the copied topics has moved away, and was changed in one of the clusters.
+    private bool IsReturning(ConnectorEntry existing, List<string> different, Handover handover) =>
+        existing.Target == TargetState.Stopped && !different.Contains(ConnectorKeys.Class.Name)
+        && worker.Statuses.Current.TopicsOf(existing.Name).Any(handover.Topics.ContainsKey);
+
     // The offsets cover all topics of a source connector, and its own would skip records in those that were copied.
     private string DescribeRewoundTopics(string connector, Handover handover)
     {
@@ -136,7 +142,8 @@ internal sealed class ConnectorImport(Worker worker)
         var name = connector.Name;
         var existing = (await worker.ReadConfigAsync(cancellation)).Connectors.GetValueOrDefault(name);
         // A stopped connector with the same configs has moved away and now returns, or is from an interrupted import.
-        if (existing is not null && !HasSameConfigs(existing, connector))
+        var different = existing is null ? [] : DifferentConfigs(existing, connector);
+        if (different.Count > 0 && !IsReturning(existing!, different, handover))
             return $"The connector {name} was not moved, because this cluster has another one of that name.";
         if (existing is { Target: not TargetState.Stopped })
             return $"The connector {name} is not stopped in this cluster, so it keeps its own offsets.";
@@ -147,6 +154,16 @@ internal sealed class ConnectorImport(Worker worker)
             return $"The connector {name} keeps its own offsets, because its offsets or its topics were not copied.";
         if (await OffsetsOfAsync(connector, stores, cancellation) is not { } offsets)
             return $"The connector {name} was not moved, because several offset topics of the source have that name.";
+
+        var resume = $"Run 'platform connectors resume {name}'";
+        var rewound = existing is null || isSink ? "" : DescribeRewoundTopics(name, handover);
+        if (different.Count > 0)
+        {
+            // Either cluster's configs can be the wanted ones, and its own can name further source partitions.
+            await worker.Offsets.WriteAsync(name, offsets, cancellation);
+            return $"The connector {name} is stopped. It has the copied offsets, but keeps its own values of "
+                + $"{Words.Names(different)}. {resume} once they are right.{rewound}";
+        }
 
         // Offsets outlive a deleted connector, and those are not this one's.
         foreach (var partition in (await worker.Offsets.ReadAsync(name, cancellation)).Keys)
@@ -166,8 +183,6 @@ internal sealed class ConnectorImport(Worker worker)
         var repeats = "It can repeat the records after its last copied offsets.";
         if (!isSink)
             repeats += " If its source has discarded those, as PostgreSQL does, it fails and says so.";
-        var resume = $"Run 'platform connectors resume {name}'";
-        var rewound = existing is null || isSink ? "" : DescribeRewoundTopics(name, handover);
         if (starts)
             return $"The connector {name} continues. {repeats}{rewound}";
         if (otherTopics.Count > 0)

@@ -127,6 +127,32 @@ public sealed class ConnectorMoveTests : IAsyncLifetime
         Assert.Contains("so it repeats records in topics that were not copied: others.", output);
     }
 
+    [Fact]
+    public async Task A_returning_connector_with_other_configs_keeps_them_and_gets_the_offsets_of_its_topic()
+    {
+        await _first.ConnectAsync("PUT source/config", new Dictionary<string, string>
+        {
+            ["connector.class"] = "DatagenConnector",
+            ["quickstart"] = "users",
+            ["kafka.topic"] = "numbers",
+            ["max.interval"] = "50",
+        });
+        var saved = await StopSourceAsync("numbers", copiedBefore: 0);
+        using var folder = new TemporaryDirectory();
+        await _first.RunAsync($"backup create {folder.Path}");
+        var savedRecords = (await _first.ReadAsync("numbers")).Count;
+        await _first.ConnectAsync("PATCH source/config", new Dictionary<string, string> { ["max.interval"] = "40" });
+        await _first.ConnectAsync("PUT source/resume");
+        Assert.NotEqual(saved, await StopSourceAsync("numbers", savedRecords));
+        await _first.Admin.DeleteTopicsAsync(["numbers"]).ThrowIfAnyFailed();
+
+        var output = await _first.RunAsync($"backup restore {folder.Path}");
+
+        Assert.Contains("It has the copied offsets, but keeps its own values of max.interval.", output);
+        Assert.Equal(saved, $"{await _first.ConnectAsync("GET source/offsets")}");
+        Assert.Equal("40", $"{(await _first.ConnectAsync("GET source/config"))!["max.interval"]}");
+    }
+
     private async Task LinkAsync(DevSite target)
     {
         await target.LinkToAsync(_first, "move");
