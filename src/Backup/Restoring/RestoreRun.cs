@@ -29,14 +29,16 @@ internal sealed class RestoreRun(AdminClient admin, IBackupStore store, RestoreO
         var retentions = await checks.CheckCreationAsync(missing, defaults, cancellation);
         var acls = _scope.Includes(ClusterPart.Acls) ? RestoredMetadata.Acls(manifest, plans, _scope.HasChosenTopics) : [];
         await checks.CheckAuthorizerAsync(acls, cancellation);
-        var activeGroups = await checks.CheckGroupsAsync(Groups(manifest, plans), plans, cancellation);
+        var keptGroups = await checks.HasStartedWorkAsync(plans, existing, cancellation)
+            ? (await admin.ListGroupsAsync(cancellation)).Select(group => group.GroupId)
+            : await checks.CheckGroupsAsync(Groups(manifest, plans), plans, cancellation);
         var quotas = await MissingQuotasAsync(manifest, cancellation);
         var users = await MissingUsersAsync(manifest, cancellation);
         await WarnOfMissingKeysAsync(manifest, cancellation);
 
         var committed = await VerifyAsync(all, cancellation);
         CheckCompaction(manifest, missing);
-        var groups = Groups(manifest, plans).ExceptBy(activeGroups, group => group.Id).ToList();
+        var groups = Groups(manifest, plans).ExceptBy(keptGroups, group => group.Id).ToList();
         var schemas = merged is null ? null : new SchemaMerge(admin, merged, _scope, progress);
         if (schemas is not null)
             await schemas.PrepareAsync(store, committed, cancellation);

@@ -107,6 +107,23 @@ internal sealed class TargetChecks(AdminClient admin, IBackupProgress progress)
         return retentions;
     }
 
+    /// <summary>
+    /// Whether an interrupted run has written definitions. It has then set the group offsets, and the connectors and
+    /// queries that it started may have advanced them.
+    /// </summary>
+    public async Task<bool> HasStartedWorkAsync(
+        List<TopicPlan> plans, Dictionary<string, string> restoreIds, CancellationToken cancellation)
+    {
+        if (!plans.TrueForAll(plan => restoreIds.GetValueOrDefault(plan.Name) == plan.RestoreId))
+            return false;
+        foreach (var plan in plans.Where(plan => plan.Kind is { StartsWork: true }))
+        {
+            if (!await IsUnusedAsync(plan, cancellation))
+                return true;
+        }
+        return false;
+    }
+
     /// <summary>Returns the active groups to leave alone, because all their topics get other names.</summary>
     public async Task<List<string>> CheckGroupsAsync(
         List<GroupEntry> groups, List<TopicPlan> plans, CancellationToken cancellation)

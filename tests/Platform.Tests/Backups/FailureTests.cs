@@ -2,8 +2,10 @@ using Platform.Backup;
 using Platform.Backup.Creating;
 using Platform.Backup.Restoring;
 using Platform.Client.Admin;
+using Platform.Client.Consuming;
 using Platform.Client.Producing;
 using Platform.Commands.Backups;
+using Platform.Protocol;
 using Platform.Testing.S3;
 using Platform.Tests.Cli;
 using Platform.Tests.Recovery;
@@ -127,9 +129,39 @@ public sealed class FailureTests(CliFolder cli, ClusterPair clusters) : BackupTe
 
         Assert.Equal(6, (await early).Offset);
         Assert.Equal(await Source.ReadAsync(Topic), (await Target.ReadAsync(Topic))[..6]);
+    }
 
-        static Task FailAtSecondFile(string name) =>
-            name.StartsWith("records/000002", StringComparison.Ordinal) ? throw new IOException("Input/output error") : Task.CompletedTask;
+    [Fact]
+    public async Task A_restore_that_has_started_connectors_continues_and_leaves_their_groups_alone()
+    {
+        const string Definitions = "_connect-configs";
+        var partition = new TopicPartition(Topic, 0);
+        await Source.CreateTopicAsync(Topic);
+        await Source.CreateTopicAsync(Definitions);
+        await SendAsync("first", "second");
+        await Source.Admin.AlterGroupOffsetsAsync(
+            Topic, new Dictionary<TopicPartition, OffsetAndMetadata> { [partition] = new(1) }).ThrowIfAnyFailed();
+        for (var run = 0; run < 2; run++)
+        {
+            var record = BackupCluster.Record(Definitions, 0, new string('x', 600_000));
+            await Source.SendAsync(record, record, record);
+            await CreateAsync($"--topic {Definitions}");
+        }
+        using (var store = new InterceptedStore(Folder) { BeforeSecondRead = FailAtSecondFile })
+        {
+            using var progress = new BackupProgress();
+            var run = new RestoreRun(Target.Admin, store, new RestoreOptions(new BackupScope([], [], [])), progress);
+            await Assert.ThrowsAsync<BackupException>(() => run.RunAsync(default));
+        }
+        await using var sink = new KafkaConsumer(new() { BootstrapServers = Target.Servers, GroupId = Topic });
+        sink.Subscribe([Topic]);
+        await Eventually.TrueAsync(async () => (await sink.PollAsync(TimeSpan.FromSeconds(1))).Count > 0);
+        await sink.CommitAsync();
+
+        await RestoreAsync();
+
+        Assert.Equal(2, (await Target.Admin.ListGroupOffsetsAsync(Topic))[partition].Offset);
+        Assert.Equal([6], await Target.OffsetsAsync(Definitions, OffsetSpec.Latest));
     }
 
     [Fact]
@@ -282,4 +314,8 @@ public sealed class FailureTests(CliFolder cli, ClusterPair clusters) : BackupTe
                 break;
         }
     }
+
+    private static Task FailAtSecondFile(string name) => name.StartsWith("records/000002", StringComparison.Ordinal)
+        ? throw new IOException("Input/output error")
+        : Task.CompletedTask;
 }
