@@ -159,7 +159,7 @@ internal sealed class LinkSurvey(LinkSettings settings, AdminClient source, Admi
         try
         {
             var result = await schemas.CompareAsync(cancellation);
-            await schemas.CompleteAsync(result, isDryRun: true, cancellation);
+            await schemas.CompleteAsync(result, isDryRun: true, comparesAll: true, cancellation);
             Differences.AddRange(result.Differences.Union(result.Collisions));
             if (result.Collisions.Count > 0 && settings.SchemaIdGap > 0)
                 AddSchemaBlocker(LinkRules.CollisionAdvice);

@@ -54,5 +54,11 @@ internal static class RegistryConfigs
         return null;
     }
 
+    /// <summary>Whether two configs have the same effect. Null is the absence of a config.</summary>
+    public static bool AreEqual(JsonNode? left, JsonNode? right) => Includes(left, right) && Includes(right, left);
+
+    private static bool Includes(JsonNode? whole, JsonNode? part) => part is not JsonObject fields
+        || fields.All(field => !IsSet(field.Value) || JsonNode.DeepEquals(field.Value, whole?[field.Key]));
+
     private static bool IsSet(JsonNode? value) => value is not null && !JsonNode.DeepEquals(value, false);
 }

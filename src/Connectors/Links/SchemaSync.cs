@@ -63,6 +63,8 @@ internal sealed class SchemaSync(
     /// <summary>Whether it copies the global config, and more of a subject's config than its compatibility.</summary>
     public bool CopiesConfigs { get; init; }
 
+    private SubjectConfigs SubjectConfigs => field ??= new(_source, _target);
+
     /// <summary>Returns the comparison before the run. Its differences include the imports that have failed.</summary>
     /// <exception cref="RegistryException">A registry is unavailable, or denies the listing.</exception>
     public async Task<SchemaComparison> RunAsync(SchemaWork work, CancellationToken cancellation)
@@ -89,7 +91,7 @@ internal sealed class SchemaSync(
                 result.AddConflict(DifferenceKind.Schema, subject, $"The subject {subject} is not copied: {error}");
             if (work == SchemaWork.Finish)
                 Keys?.Forget();
-            await CompleteAsync(result, isDryRun: false, cancellation);
+            await CompleteAsync(result, isDryRun: false, comparesAll: work == SchemaWork.Finish, cancellation);
             return result;
         }
         finally
@@ -125,8 +127,9 @@ internal sealed class SchemaSync(
         return result;
     }
 
-    /// <summary>Adds the withdrawn versions, the encryption keys and the global config to a comparison.</summary>
-    public async Task CompleteAsync(SchemaComparison result, bool isDryRun, CancellationToken cancellation)
+    /// <summary>Adds the withdrawn versions, the encryption keys and the configs to a comparison.</summary>
+    public async Task CompleteAsync(
+        SchemaComparison result, bool isDryRun, bool comparesAll, CancellationToken cancellation)
     {
         if (_isShared)
             return;
@@ -140,6 +143,10 @@ internal sealed class SchemaSync(
         var hasOwnSubjects = existing.Keys.Except(wanted.Keys).Any(subject => !ServiceCatalog.IsReserved(subject));
         if (await RegistryConfigs.CopyGlobalAsync(_source, _target, hasOwnSubjects, isDryRun, cancellation) is { } left)
             result.AddDivergence(DifferenceKind.Schema, null, left);
+        // A subject with other versions in the target is the target's own.
+        var subjects = wanted.Keys.Intersect(existing.Keys).Where(subject => !ServiceCatalog.IsReserved(subject))
+            .Except(result.Differences.Select(one => one.Resource).OfType<string>()).Order(StringComparer.Ordinal);
+        await SubjectConfigs.RunAsync([.. subjects], result, comparesAll, isDryRun, cancellation);
     }
 
     public void Dispose()
@@ -273,6 +280,8 @@ internal sealed class SchemaSync(
             config = level is null ? null : new JsonObject { [RegistryConfigs.CompatibilityField] = level.DeepClone() };
         if (config is JsonObject { Count: > 0 } fields)
             await _target.SendAsync(HttpMethod.Put, $"config/{name}", RegistryConfigs.RequestOf(fields), cancellation);
+        if (config is not null)
+            SubjectConfigs.OnCopied(subject.Key, config);
     }
 
     private async Task CleanUpAsync(CancellationToken cancellation)

@@ -262,6 +262,36 @@ public sealed class RegistryStateTests : IAsyncLifetime
         Assert.Contains("major", await SendAsync(_target, "GET config/users-value"));
     }
 
+    [Fact]
+    public async Task A_later_config_of_a_subject_is_copied_unless_the_target_has_changed_its_own()
+    {
+        const string Config = "config/users-value";
+        await SendAsync(_source, $"PUT {Config}", new { compatibility = "NONE", compatibilityGroup = "major" });
+        await _from.RegisterAsync("users-value", Avro("string"));
+        using var sync = new SchemaSync(new($"{_source.RegistryUrl}"), new($"{_target.RegistryUrl}"), 200_000, "move")
+        {
+            CopiesConfigs = true,
+        };
+        await sync.RunAsync(SchemaWork.Import, default);
+        await SendAsync(_source, $"DELETE {Config}");
+        await SendAsync(_source, $"PUT {Config}", new { compatibility = "FULL" });
+
+        Assert.Empty((await sync.RunAsync(SchemaWork.Import, default)).Differences);
+        Assert.Equal(await SendAsync(_source, $"GET {Config}"), await SendAsync(_target, $"GET {Config}"));
+
+        await SendAsync(_target, $"PUT {Config}", new { compatibility = "FORWARD" });
+        await SendAsync(_source, "PUT mode/users-value", new { mode = "READONLY" });
+
+        Assert.Collection((await sync.RunAsync(SchemaWork.Finish, default)).Divergences,
+            config => Assert.Contains("users-value keeps another config in the target", config),
+            mode => Assert.Contains("The mode READONLY of the subject users-value is not copied", mode));
+        Assert.Contains("FORWARD", await SendAsync(_target, $"GET {Config}"));
+
+        await SendAsync(_target, $"PUT {Config}", new { compatibility = "FULL" });
+        await SendAsync(_target, "PUT mode/users-value", new { mode = "READONLY" });
+        Assert.Empty((await sync.RunAsync(SchemaWork.Finish, default)).Differences);
+    }
+
     private static Task<string> CreateKekAsync(BackupCluster cluster, string secret) => SendAsync(
         cluster, $"POST {Keks}",
         new { name = "pii", kmsType = "local-kms", kmsKeyId = "pii", kmsProps = new { secret }, shared = true });
