@@ -26,20 +26,28 @@ internal sealed class Exclusions(LinkSettings settings, AdminClient source, Admi
         await CheckAsync(DifferenceKind.Group, "groups", "Describe on the groups",
             () => CheckGroupsAsync(topics, cancellation));
         await CheckAsync(DifferenceKind.Acl, "ACLs", "Describe on the cluster",
-            () => CheckAclsAsync(scope, cancellation));
+            () => CheckAclsAsync(topics, scope, cancellation));
         await CheckAsync(DifferenceKind.Quota, "quotas", "DescribeConfigs on the cluster",
             () => CheckQuotasAsync(cancellation));
         await CheckAsync(DifferenceKind.User, "users", "Describe on the cluster", () => CheckUsersAsync(cancellation));
         await CheckAsync(DifferenceKind.Config, "configs", "DescribeConfigs on the cluster",
             () => CheckBrokerConfigsAsync(cancellation));
         await CheckRegistryAsync(cancellation);
+        if (MovesQueues(topics) && settings.Source.Security?.Credential is not null)
+        {
+            _found.Add(new(DifferenceKind.Service, "The link cannot compare webhook.encryption.key. A webhook starts "
+                + "after a failover only if both sites have the same value, which is not their default."));
+        }
         return _found.ConvertAll(difference => difference with { IsExpected = true });
     }
+
+    private static bool MovesQueues(SourceTopics topics) =>
+        topics.OfMovedServices.Any(topic => topics.KindOf(topic) == TopicKinds.Queues);
 
     private async Task CheckGroupsAsync(SourceTopics topics, CancellationToken cancellation)
     {
         var groups = await new Coordinators(source, _ => { }).ListGroupsAsync(cancellation);
-        if (!topics.OfMovedServices.Any(topic => topics.KindOf(topic) == TopicKinds.Queues))
+        if (!MovesQueues(topics))
         {
             Add(DifferenceKind.Group,
                 "Group configs, such as share.isolation.level, are not copied. Check those of these share groups",
@@ -50,18 +58,26 @@ internal sealed class Exclusions(LinkSettings settings, AdminClient source, Admi
             groups.Select(group => group.Id).Where(group => !syncs || !settings.IncludesGroup(group)));
     }
 
-    private async Task CheckAclsAsync(AccessScope scope, CancellationToken cancellation)
+    private async Task CheckAclsAsync(SourceTopics topics, AccessScope scope, CancellationToken cancellation)
     {
-        if (await source.AclsAsync(cancellation) is not { Count: > 0 } acls)
+        if (await source.AclsAsync(cancellation) is not { } acls)
             return;
+        var existing = await ReadTargetAclsAsync(cancellation);
         var copies = settings.Config.Get(ClusterLinkConnector.SyncsAcls) ? scope.CopiesOf(acls) : [];
         // Two sites of Platform have the same ACLs for their services, which would hide those of applications.
-        var changed = acls.Except(copies).Except(await ReadTargetAclsAsync(cancellation)).ToLookup(
+        var changed = acls.Except(copies).Except(existing).ToLookup(
             acl => copies.Count > 0 && acl.ResourceType == AclResourceType.Topic && scope.CopiesOf([acl]).Count > 0,
             acl => acl.ToString());
         Add(DifferenceKind.Acl, "These ACLs match other topics of the target, so each mirror topic gets its own",
             changed[true]);
         Add(DifferenceKind.Acl, "These ACLs are not copied", changed[false]);
+        if (!settings.Config.Get(ClusterLinkConnector.IsReversed))
+            return;
+        // The link removes only its own copies, and cannot tell a revoked ACL from one that the source never had.
+        var stale = LinkRules.UsedBy([.. topics.Selected], existing).Except(acls).Except(copies)
+            .Where(acl => ServiceAccount.All.All(account => acl.Principal != $"User:{account.User}"));
+        Add(DifferenceKind.Acl, "Only the target has these ACLs. Delete those that were revoked in the source",
+            stale.Select(acl => acl.ToString()));
     }
 
     private async Task<IReadOnlyList<AclBinding>> ReadTargetAclsAsync(CancellationToken cancellation)

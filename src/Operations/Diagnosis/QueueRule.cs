@@ -38,9 +38,11 @@ internal static class QueueRule
         {
             WebhookStates.Unassigned => ("no REST proxy runs it", "Check the logs of the REST proxies."),
             WebhookStates.Unauthorized =>
-                ("its creator may not read the queue", "Restore the ACLs, or set the webhook as another user."),
+                ("its creator cannot authenticate, or may not read the queue",
+                    "Restore the ACLs, or set the webhook again."),
             WebhookStates.Disabled =>
-                ("its endpoint responded with HTTP 410", "Run 'platform queues set-webhook' to resume delivery."),
+                ("it is disabled",
+                    "Read the cause on the queue's page. Run 'platform queues set-webhook' to resume delivery."),
             _ => ("its endpoint or topic is unavailable", "Read the error on the queue's page, and fix its cause."),
         };
         return About(queue, WebhookId, $"The webhook of queue {queue.Name} delivers no messages: {cause}.", nextStep);

@@ -9,6 +9,7 @@ using Platform.Api.Hosting;
 using Platform.Client;
 using Platform.Client.Admin;
 using Platform.Tests.Cli;
+using Platform.Tests.Links;
 
 namespace Platform.Tests.Backups;
 
@@ -86,6 +87,27 @@ public sealed class QueueRestoreTests(CliFolder cli) : IClassFixture<CliFolder>
         Assert.Contains("restored", Assert.Single(bodies));
     }
 
+    [Fact]
+    public async Task A_failover_reports_a_webhook_whose_password_the_target_cannot_decrypt()
+    {
+        await using var source = await Site.StartAsync();
+        await using var target = await Site.StartAsync(encryptionKey: "another key");
+        await source.CreateQueueAsync();
+        await source.CallAsync("PUT /webhook", new { url = $"http://127.0.0.1:{Ports.Free()}" });
+        string[] configs = ["topics=*", "services=queues"];
+        await using (new RunningLink("dr", source.Cluster.Servers, target.Cluster.Client, configs))
+        {
+            const string Standby = "_standby.queues.dr._rest_queues";
+            await Eventually.TrueAsync(async () => await target.Cluster.HasTopicAsync(Topic)
+                && await target.Cluster.HasTopicAsync(Standby)
+                && (await target.Cluster.ValuesAsync(Standby)).Contains("127.0.0.1"));
+        }
+
+        var result = await CliCluster.RunAsync($"links failover dr -b {target.Cluster.Servers}");
+
+        Assert.Contains("Its webhook is UNAUTHORIZED", result.Output);
+    }
+
     private async Task<Site> RestoreAsync(Site source)
     {
         var folder = Path.Combine(cli.Folder, cli.NewName());
@@ -103,7 +125,7 @@ public sealed class QueueRestoreTests(CliFolder cli) : IClassFixture<CliFolder>
 
         public BackupCluster Cluster => cluster;
 
-        public static async Task<Site> StartAsync(string? restoredBackup = null)
+        public static async Task<Site> StartAsync(string? restoredBackup = null, string? encryptionKey = null)
         {
             var address = $"127.0.0.1:{Ports.Free(1)[0]}";
             var cluster = await BackupCluster.StartAsync(brokers: 1,
@@ -114,7 +136,7 @@ public sealed class QueueRestoreTests(CliFolder cli) : IClassFixture<CliFolder>
                 await CliCluster.SucceedAsync($"backup restore {restoredBackup} -b {cluster.Servers}");
             await cluster.Admin.SetScramPasswordAsync("proxy", "secret");
             await cluster.Admin.SetScramPasswordAsync("alice", "wonder");
-            var proxy = ApiHost.Build(OptionsFor(address));
+            var proxy = ApiHost.Build(OptionsFor(address) with { WebhookEncryptionKey = encryptionKey });
             await proxy.StartAsync();
             await ApiHost.WhenReadyAsync(proxy, default);
             return new Site(cluster, proxy);

@@ -87,6 +87,20 @@ public sealed class AccessTests(CliFolder cli, ClusterPair clusters) : LinkTestB
         Assert.DoesNotContain($"{present}", (await RunAsync("describe")).Output);
     }
 
+    [Fact]
+    public async Task A_reversed_link_reports_an_acl_that_may_have_been_revoked_in_its_source()
+    {
+        var revoked = Read(Name) with { Operation = AclOperation.Write };
+        await Source.CreateTopicAsync(Name);
+        await Source.Admin.CreateAclsAsync([Read(Name)]);
+        await Target.Admin.CreateAclsAsync([Read(Name), revoked]);
+
+        await using var link = StartLink("reverse=true");
+
+        await UntilDescribedAsync($"Delete those that were revoked in the source: {revoked}");
+        Assert.DoesNotContain($"{Read(Name)}", (await RunAsync("describe")).Output);
+    }
+
     private async Task UntilNextSyncAsync(string group)
     {
         var acl = Read(group) with { ResourceType = AclResourceType.Group };

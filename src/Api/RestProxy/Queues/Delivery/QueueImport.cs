@@ -2,6 +2,7 @@ using Microsoft.Extensions.Hosting;
 using Platform.Api.Kafka;
 using Platform.Api.RestProxy.Queues.State;
 using Platform.Api.RestProxy.Queues.Storage;
+using Platform.Api.RestProxy.Queues.Webhooks;
 using Platform.Client;
 using Platform.Client.Admin;
 using Platform.Operations;
@@ -13,8 +14,8 @@ namespace Platform.Api.RestProxy.Queues.Delivery;
 
 /// <summary>Continues the queues of another cluster. The link has copied their topics and share groups.</summary>
 internal sealed class QueueImport(
-    QueueLog log, DeadLetterTopics deadLetters, ClusterGateway gateway, ApiOptions options, ILogger<QueueImport> logger)
-    : BackgroundService
+    QueueLog log, DeadLetterTopics deadLetters, ClusterGateway gateway, WebhookCreators creators, ApiOptions options,
+    ILogger<QueueImport> logger) : BackgroundService
 {
     private const int MessagesPerCommand = 1_000;
 
@@ -35,6 +36,9 @@ internal sealed class QueueImport(
 
     private const string WaitingWebhook =
         "The webhook may still run in the other cluster. Delete it there, and set it again here.";
+
+    private const string UnauthorizedWebhook = "Its webhook is UNAUTHORIZED, because it was set with an API key, or "
+        + "this cluster has another webhook.encryption.key. Set it again.";
 
     protected override Task ExecuteAsync(CancellationToken stoppingToken) =>
         new HandoverWatch(LinkedService.Queues, options.QueuesTopic, gateway.Admin, logger)
@@ -239,7 +243,9 @@ internal sealed class QueueImport(
         if (!wasDisabled && handover.StartsExternalWork(log.NowMs))
         {
             await log.ExecuteAsync(queue, new SetWebhook(webhook));
-            return "Its webhook starts.";
+            var creator = webhook.Creator;
+            var canAuthenticate = creator?.IsWebhookKey != true && await creators.CanDecryptAsync(creator);
+            return canAuthenticate ? "Its webhook starts." : UnauthorizedWebhook;
         }
         var cause = wasDisabled ? pusher!.Error : WaitingWebhook;
         var status = new PusherStatus(Guid.NewGuid(), OwnedUntilMs: 0, WebhookStates.Disabled, cause);

@@ -65,6 +65,10 @@ internal sealed class WebhookCreators(
             await keys.DeleteAsync(await LoginOfAsync(creator));
     }
 
+    /// <summary>False if a proxy with another key has stored the creator's password.</summary>
+    public async Task<bool> CanDecryptAsync(WebhookCreator? creator) =>
+        creator?.EncryptedLogin is null || (cipher.HasKey && await LoginOfAsync(creator) is not null);
+
     /// <summary>Runs work with the creator's services. Each call checks and renews the credentials.</summary>
     public async Task RunAsync(WebhookCreator? creator, Func<IServiceProvider, Task> work, CancellationToken stopping)
     {
