@@ -4,6 +4,7 @@ using Platform.Api.RestProxy;
 using Platform.Api.RestProxy.Idempotency;
 using Platform.Api.RestProxy.Queues.Delivery;
 using Platform.Api.RestProxy.Queues.Endpoints;
+using Platform.Api.RestProxy.Queues.Import;
 using Platform.Api.RestProxy.Queues.Storage;
 using Platform.Api.RestProxy.Queues.Webhooks;
 using Platform.Api.RestProxy.Reading;

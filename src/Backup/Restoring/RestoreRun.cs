@@ -29,9 +29,7 @@ internal sealed class RestoreRun(AdminClient admin, IBackupStore store, RestoreO
         var retentions = await checks.CheckCreationAsync(missing, defaults, cancellation);
         var acls = _scope.Includes(ClusterPart.Acls) ? RestoredMetadata.Acls(manifest, plans, _scope.HasChosenTopics) : [];
         await checks.CheckAuthorizerAsync(acls, cancellation);
-        var keptGroups = await checks.HasStartedWorkAsync(plans, existing, cancellation)
-            ? (await admin.ListGroupsAsync(cancellation)).Select(group => group.GroupId)
-            : await checks.CheckGroupsAsync(Groups(manifest, plans), plans, cancellation);
+        var keptGroups = await checks.CheckGroupsAsync(Groups(manifest, plans), plans, existing, cancellation);
         var quotas = await MissingQuotasAsync(manifest, cancellation);
         var users = await MissingUsersAsync(manifest, cancellation);
         await WarnOfMissingKeysAsync(manifest, cancellation);

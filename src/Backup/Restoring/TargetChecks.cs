@@ -111,7 +111,7 @@ internal sealed class TargetChecks(AdminClient admin, IBackupProgress progress)
     /// Whether an interrupted run has written definitions. It has then set the group offsets, and the connectors and
     /// queries that it started may have advanced them.
     /// </summary>
-    public async Task<bool> HasStartedWorkAsync(
+    private async Task<bool> HasStartedWorkAsync(
         List<TopicPlan> plans, Dictionary<string, string> restoreIds, CancellationToken cancellation)
     {
         if (!plans.TrueForAll(plan => restoreIds.GetValueOrDefault(plan.Name) == plan.RestoreId))
@@ -124,13 +124,19 @@ internal sealed class TargetChecks(AdminClient admin, IBackupProgress progress)
         return false;
     }
 
-    /// <summary>Returns the active groups to leave alone, because all their topics get other names.</summary>
-    public async Task<List<string>> CheckGroupsAsync(
-        List<GroupEntry> groups, List<TopicPlan> plans, CancellationToken cancellation)
+    /// <summary>
+    /// Returns the groups to leave alone: those that an interrupted run has set, or the active ones whose topics all
+    /// get other names.
+    /// </summary>
+    public async Task<List<string>> CheckGroupsAsync(List<GroupEntry> groups, List<TopicPlan> plans,
+        Dictionary<string, string> restoreIds, CancellationToken cancellation)
     {
         if (groups.Count == 0)
             return [];
-        var active = (await admin.ListGroupsAsync(cancellation)).Where(group => group.State is not ("Empty" or "Dead"));
+        var listed = await admin.ListGroupsAsync(cancellation);
+        if (await HasStartedWorkAsync(plans, restoreIds, cancellation))
+            return [.. listed.Select(group => group.GroupId)];
+        var active = listed.Where(group => group.State is not ("Empty" or "Dead"));
         var copies = plans.Where(plan => plan.Name != plan.Source.Name).Select(plan => plan.Name).ToHashSet();
         var byOnlyCopies = groups.Where(group => group.Offsets.Count > 0)
             .IntersectBy(active.Select(group => group.GroupId), group => group.Id)

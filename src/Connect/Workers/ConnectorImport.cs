@@ -40,6 +40,8 @@ internal sealed class ConnectorImport(Worker worker)
         [.. left.Properties.Except(right.Properties).Concat(right.Properties.Except(left.Properties))
             .Select(static config => config.Key).Distinct().Order(StringComparer.Ordinal)];
 
+    private static string ResumeAdvice(string connector) => $"Run 'platform connectors resume {connector}'";
+
     private static string? TextOf(ReadOnlyMemory<byte>? bytes) =>
         bytes is { } present ? Encoding.UTF8.GetString(present.Span) : null;
 
@@ -155,16 +157,20 @@ internal sealed class ConnectorImport(Worker worker)
         if (await OffsetsOfAsync(connector, stores, cancellation) is not { } offsets)
             return $"The connector {name} was not moved, because several offset topics of the source have that name.";
 
-        var resume = $"Run 'platform connectors resume {name}'";
         var rewound = existing is null || isSink ? "" : DescribeRewoundTopics(name, handover);
-        if (different.Count > 0)
-        {
-            // Either cluster's configs can be the wanted ones, and its own can name further source partitions.
-            await worker.Offsets.WriteAsync(name, offsets, cancellation);
-            return $"The connector {name} is stopped. It has the copied offsets, but keeps its own values of "
-                + $"{Words.Names(different)}. {resume} once they are right.{rewound}";
-        }
+        if (different.Count == 0)
+            return await DefineAsync(connector, offsets, handover, cancellation) + rewound;
+        // Either cluster's configs can be the wanted ones, and its own can name further source partitions.
+        await worker.Offsets.WriteAsync(name, offsets, cancellation);
+        return $"The connector {name} is stopped. It has the copied offsets, but keeps its own values of "
+            + $"{Words.Names(different)}. {ResumeAdvice(name)} once they are right.{rewound}";
+    }
 
+    private async Task<string> DefineAsync(ConnectorEntry connector, Dictionary<OffsetMap, OffsetMap?> offsets,
+        Handover handover, CancellationToken cancellation)
+    {
+        var name = connector.Name;
+        var isSink = IsSink(connector);
         // Offsets outlive a deleted connector, and those are not this one's.
         foreach (var partition in (await worker.Offsets.ReadAsync(name, cancellation)).Keys)
             offsets.TryAdd(partition, null);
@@ -183,8 +189,9 @@ internal sealed class ConnectorImport(Worker worker)
         var repeats = "It can repeat the records after its last copied offsets.";
         if (!isSink)
             repeats += " If its source has discarded those, as PostgreSQL does, it fails and says so.";
+        var resume = ResumeAdvice(name);
         if (starts)
-            return $"The connector {name} continues. {repeats}{rewound}";
+            return $"The connector {name} continues. {repeats}";
         if (otherTopics.Count > 0)
         {
             return $"The connector {name} is stopped, because it reads topics that were not copied: "
@@ -194,7 +201,7 @@ internal sealed class ConnectorImport(Worker worker)
             return $"The connector {name} is stopped, because the link has no offsets of it. {resume} to start it.";
         return wasRunning
             ? $"The connector {name} is stopped, because it may still run in the source. {resume} once it has "
-                + $"stopped there. {repeats}{rewound}"
-            : $"The connector {name} is stopped. {resume} to continue.{rewound}";
+                + $"stopped there. {repeats}"
+            : $"The connector {name} is stopped. {resume} to continue.";
     }
 }

@@ -1,5 +1,6 @@
 using Microsoft.Extensions.Hosting;
 using Platform.Api.Kafka;
+using Platform.Api.RestProxy.Queues.Delivery;
 using Platform.Api.RestProxy.Queues.State;
 using Platform.Api.RestProxy.Queues.Storage;
 using Platform.Api.RestProxy.Queues.Webhooks;
@@ -10,7 +11,7 @@ using Platform.Operations.Copying;
 using Platform.Operations.Monitoring;
 using Platform.Operations.Services;
 
-namespace Platform.Api.RestProxy.Queues.Delivery;
+namespace Platform.Api.RestProxy.Queues.Import;
 
 /// <summary>Continues the queues of another cluster. The link has copied their topics and share groups.</summary>
 internal sealed class QueueImport(
