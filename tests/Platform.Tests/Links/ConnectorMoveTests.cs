@@ -79,13 +79,7 @@ public sealed class ConnectorMoveTests : IAsyncLifetime
     public async Task A_restore_rewinds_a_stopped_source_connector_only_with_its_topic_and_its_offsets(
         bool isTopicLost, string options, bool rewinds)
     {
-        await _first.ConnectAsync("PUT source/config", new Dictionary<string, string>
-        {
-            ["connector.class"] = "DatagenConnector",
-            ["quickstart"] = "users",
-            ["kafka.topic"] = "numbers",
-            ["max.interval"] = "50",
-        });
+        await StartSourceAsync("numbers");
         var saved = await StopSourceAsync("numbers", copiedBefore: 0);
         using var folder = new TemporaryDirectory();
         await _first.RunAsync($"backup create {folder.Path}");
@@ -106,13 +100,7 @@ public sealed class ConnectorMoveTests : IAsyncLifetime
     public async Task A_restore_of_one_topic_of_a_source_connector_names_the_others_that_get_records_again()
     {
         await _first.CreateTopicsAsync("others");
-        await _first.ConnectAsync("PUT source/config", new Dictionary<string, string>
-        {
-            ["connector.class"] = "DatagenConnector",
-            ["quickstart"] = "users",
-            ["kafka.topic"] = "others",
-            ["max.interval"] = "50",
-        });
+        await StartSourceAsync("others");
         await StopSourceAsync("others", copiedBefore: 0);
         var patch = new Dictionary<string, string> { ["kafka.topic"] = "numbers" };
         await _first.ConnectAsync("PATCH source/config", patch);
@@ -130,13 +118,7 @@ public sealed class ConnectorMoveTests : IAsyncLifetime
     [Fact]
     public async Task A_returning_connector_with_other_configs_keeps_them_and_gets_the_offsets_of_its_topic()
     {
-        await _first.ConnectAsync("PUT source/config", new Dictionary<string, string>
-        {
-            ["connector.class"] = "DatagenConnector",
-            ["quickstart"] = "users",
-            ["kafka.topic"] = "numbers",
-            ["max.interval"] = "50",
-        });
+        await StartSourceAsync("numbers");
         var saved = await StopSourceAsync("numbers", copiedBefore: 0);
         using var folder = new TemporaryDirectory();
         await _first.RunAsync($"backup create {folder.Path}");
@@ -152,6 +134,15 @@ public sealed class ConnectorMoveTests : IAsyncLifetime
         Assert.Equal(saved, $"{await _first.ConnectAsync("GET source/offsets")}");
         Assert.Equal("40", $"{(await _first.ConnectAsync("GET source/config"))!["max.interval"]}");
     }
+
+    private async Task StartSourceAsync(string topic) =>
+        await _first.ConnectAsync("PUT source/config", new Dictionary<string, string>
+        {
+            ["connector.class"] = "DatagenConnector",
+            ["quickstart"] = "users",
+            ["kafka.topic"] = topic,
+            ["max.interval"] = "50",
+        });
 
     private async Task LinkAsync(DevSite target)
     {
