@@ -62,10 +62,21 @@ count() {
   cat "$results"/*/*.trx | grep -o '<Counters [^>]*' | grep -o " $1=\"[0-9]*" | awk -F '"' '{ n += $2 } END { print n + 0 }'
 }
 
+# print_failure RUN: a run also fails without a failed test, if its host crashes or hangs, or a fixture's cleanup fails.
+print_failure() {
+  grep -A 14 '^  Failed ' "$1.txt" && return
+  tail -v -n 30 "$1.txt"
+  # Only the results file has the exception of a fixture.
+  grep -hs '^\[xUnit.net' "$1"/*.trx | tail -n 30
+}
+
 # Prints "N passed, N failed, N skipped", and fails unless all runs have passed.
 report() {
   # Each failure again, because a CI service may keep only the end of the output.
-  grep -h -A 14 '^  Failed ' "$results"/*.txt | cut -c 1-400
+  local marker
+  for marker in "$results"/*.failed; do
+    [ ! -f "$marker" ] || print_failure "${marker%.txt.failed}"
+  done | cut -c 1-400
   [ -z "${TEST_RESULTS:-}" ] || cp -rT "$results" "$TEST_RESULTS"
   local passed failed skipped
   passed=$(count passed)
