@@ -31,8 +31,14 @@ public sealed class Chromium : IAsyncLifetime
 
     public async Task DisposeAsync()
     {
-        await _browser.DisposeAsync();
-        _playwright.Dispose();
+        // Playwright waits without a timeout for the browser and for its driver. Both also end with the test process.
+        var closed = Task.Run(async () =>
+        {
+            await _browser.DisposeAsync();
+            _playwright.Dispose();
+        });
+        if (await Task.WhenAny(closed, Task.Delay(PatienceMs)) == closed)
+            await closed;
     }
 
     /// <summary>A page of a person who was never here, who likes it dark.</summary>
