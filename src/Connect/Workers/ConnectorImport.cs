@@ -42,6 +42,23 @@ internal sealed class ConnectorImport(Worker worker)
 
     private static string ResumeAdvice(string connector) => $"Run 'platform connectors resume {connector}'";
 
+    private static string DescribeStop(string connector, List<string> differentConfigs, List<string> keptTopics)
+    {
+        List<string> sentences = [$"The connector {connector} is stopped."];
+        if (differentConfigs.Count > 0)
+        {
+            sentences.Add($"It has the copied offsets, but keeps its own values of {Words.Names(differentConfigs)}. "
+                + $"{ResumeAdvice(connector)} once they are right.");
+        }
+        if (keptTopics.Count > 0)
+        {
+            sentences.Add("It has the copied offsets, so it repeats records in topics that were not copied: "
+                + $"{Words.Names(keptTopics)}. To avoid that after a restore, delete those topics, and restore them "
+                + "from the same backup before you resume it.");
+        }
+        return string.Join(' ', sentences);
+    }
+
     private static string? TextOf(ReadOnlyMemory<byte>? bytes) =>
         bytes is { } present ? Encoding.UTF8.GetString(present.Span) : null;
 
@@ -102,26 +119,19 @@ internal sealed class ConnectorImport(Worker worker)
         }
     }
 
+    /// <summary>The topics that a connector has used in this cluster, and that were not copied.</summary>
+    private List<string> KeptTopicsOf(string connector, Handover handover) =>
+        [.. worker.Statuses.Current.TopicsOf(connector).Except(handover.Topics.Keys)];
+
     // If a source connector's records stay those of this cluster, other offsets would repeat or skip some.
-    private bool NeedsOwnOffsets(ConnectorEntry existing, Handover handover)
-    {
-        var written = worker.Statuses.Current.TopicsOf(existing.Name);
-        return handover.Progress.Count == 0 || (written.Count > 0 && !written.Any(handover.Topics.ContainsKey));
-    }
+    private bool UsesOnlyKeptTopics(string connector, Handover handover) =>
+        worker.Statuses.Current.TopicsOf(connector) is { Count: > 0 } used && !used.Any(handover.Topics.ContainsKey);
 
-    // A stopped connector that has used the copied topics has moved away, and was changed in one of the clusters.
-    private bool IsReturning(ConnectorEntry existing, List<string> different, Handover handover) =>
+    // A stopped connector has moved away if it has used the copied topics, and is a standby if it has used none.
+    // Without topic tracking, neither can be told from an unrelated connector.
+    private bool IsCounterpart(ConnectorEntry existing, List<string> different, Handover handover) =>
         existing.Target == TargetState.Stopped && !different.Contains(ConnectorKeys.Class.Name)
-        && worker.Statuses.Current.TopicsOf(existing.Name).Any(handover.Topics.ContainsKey);
-
-    // The offsets cover all topics of a source connector, and its own would skip records in those that were copied.
-    private string DescribeRewoundTopics(string connector, Handover handover)
-    {
-        var kept = worker.Statuses.Current.TopicsOf(connector).Except(handover.Topics.Keys).ToList();
-        return kept.Count == 0
-            ? ""
-            : $" It has the copied offsets, so it repeats records in topics that were not copied: {Words.Names(kept)}.";
-    }
+        && worker.Context.Config.Get(WorkerKeys.TrackTopics) && !UsesOnlyKeptTopics(existing.Name, handover);
 
     private async Task ReplayAsync(HandedCopy copy, Action<StateEntry, long> apply, CancellationToken cancellation)
     {
@@ -145,25 +155,37 @@ internal sealed class ConnectorImport(Worker worker)
         var existing = (await worker.ReadConfigAsync(cancellation)).Connectors.GetValueOrDefault(name);
         // A stopped connector with the same configs has moved away and now returns, or is from an interrupted import.
         var different = existing is null ? [] : DifferentConfigs(existing, connector);
-        if (different.Count > 0 && !IsReturning(existing!, different, handover))
+        if (different.Count > 0 && !IsCounterpart(existing!, different, handover))
             return $"The connector {name} was not moved, because this cluster has another one of that name.";
         if (existing is { Target: not TargetState.Stopped })
             return $"The connector {name} is not stopped in this cluster, so it keeps its own offsets.";
         if (existing is not null && OwnOffsetTopicOf(existing) is { } topic)
             return $"The connector {name} keeps the offsets in its topic {topic}. Set them before you resume it.";
         var isSink = IsSink(connector);
-        if (existing is not null && !isSink && NeedsOwnOffsets(existing, handover))
+        if (existing is not null && !isSink && (handover.Progress.Count == 0 || UsesOnlyKeptTopics(name, handover)))
             return $"The connector {name} keeps its own offsets, because its offsets or its topics were not copied.";
         if (await OffsetsOfAsync(connector, stores, cancellation) is not { } offsets)
             return $"The connector {name} was not moved, because several offset topics of the source have that name.";
 
-        var rewound = existing is null || isSink ? "" : DescribeRewoundTopics(name, handover);
-        if (different.Count == 0)
-            return await DefineAsync(connector, offsets, handover, cancellation) + rewound;
+        // One set of offsets covers all topics of a source connector. Its own would skip records in the copied ones.
+        var kept = existing is null || isSink ? [] : KeptTopicsOf(name, handover);
+        if (different.Count == 0 && kept.Count == 0)
+            return await DefineAsync(connector, offsets, handover, cancellation);
         // Either cluster's configs can be the wanted ones, and its own can name further source partitions.
-        await worker.Offsets.WriteAsync(name, offsets, cancellation);
-        return $"The connector {name} is stopped. It has the copied offsets, but keeps its own values of "
-            + $"{Words.Names(different)}. {ResumeAdvice(name)} once they are right.{rewound}";
+        if (different.Count == 0)
+            await ReplaceOffsetsAsync(name, offsets, cancellation);
+        else
+            await worker.Offsets.WriteAsync(name, offsets, cancellation);
+        return DescribeStop(name, different, kept);
+    }
+
+    private async Task ReplaceOffsetsAsync(
+        string connector, Dictionary<OffsetMap, OffsetMap?> offsets, CancellationToken cancellation)
+    {
+        // Offsets outlive a deleted connector, and those are not this one's.
+        foreach (var partition in (await worker.Offsets.ReadAsync(connector, cancellation)).Keys)
+            offsets.TryAdd(partition, null);
+        await worker.Offsets.WriteAsync(connector, offsets, cancellation);
     }
 
     private async Task<string> DefineAsync(ConnectorEntry connector, Dictionary<OffsetMap, OffsetMap?> offsets,
@@ -171,10 +193,7 @@ internal sealed class ConnectorImport(Worker worker)
     {
         var name = connector.Name;
         var isSink = IsSink(connector);
-        // Offsets outlive a deleted connector, and those are not this one's.
-        foreach (var partition in (await worker.Offsets.ReadAsync(name, cancellation)).Keys)
-            offsets.TryAdd(partition, null);
-        await worker.Offsets.WriteAsync(name, offsets, cancellation);
+        await ReplaceOffsetsAsync(name, offsets, cancellation);
         var wasRunning = connector.Target == TargetState.Started;
         var mayStart = handover.StartsExternalWork(worker.Context.Time.GetUtcNow().ToUnixTimeMilliseconds());
         // Without its offsets, a source that starts at the end of its input would skip records.

@@ -25,20 +25,10 @@ public sealed class ConnectorMoveTests : IAsyncLifetime
         await using var second = await DevSite.StartAsync();
         await second.CreateTopicsAsync("remote");
         await second.ProduceAsync("remote", ["1"]);
-        await _first.ConnectAsync("PUT source/config", new Dictionary<string, string>
-        {
-            ["connector.class"] = "MirrorSourceConnector",
-            ["source.cluster.alias"] = "east",
-            ["source.cluster.bootstrap.servers"] = second.Process.BootstrapServers,
-            ["target.cluster.alias"] = "west",
-            ["replication.factor"] = "1",
-            ["offset-syncs.topic.replication.factor"] = "1",
-            ["topics"] = "remote",
-        });
+        await StartMirrorAsync(second, "remote");
         await StopSourceAsync("east.remote", copiedBefore: 0);
         await _first.ConnectAsync("PUT source/resume");
-        await LinkAsync(second);
-        await Eventually.TrueAsync(async () => (await second.ReadAsync(OffsetStandby)).Count > 0);
+        await LinkWithOffsetsAsync(second);
         await _first.Process.KillAsync();
 
         Assert.Contains("The connector source continues.", await second.LinksAsync("failover move"));
@@ -135,14 +125,110 @@ public sealed class ConnectorMoveTests : IAsyncLifetime
         Assert.Equal("40", $"{(await _first.ConnectAsync("GET source/config"))!["max.interval"]}");
     }
 
-    private async Task StartSourceAsync(string topic) =>
+    [Fact]
+    public async Task A_partly_restored_source_connector_continues_exactly_once_its_other_topics_are_restored()
+    {
+        await using var second = await DevSite.StartAsync();
+        string[] topics = ["lost", "kept"];
+        await second.CreateTopicsAsync(topics);
+        await StartMirrorAsync(second, "lost,kept");
+        await MirrorAsync(["1"]);
+        using var folder = new TemporaryDirectory();
+        await _first.RunAsync($"backup create {folder.Path}");
+        await MirrorAsync(["1", "2"]);
+        await _first.Admin.DeleteTopicsAsync(["east.lost", "numbers"]).ThrowIfAnyFailed();
+
+        var output = await _first.RunAsync($"backup restore {folder.Path} --exclude east.kept");
+
+        Assert.Contains("not copied: east.kept. To avoid that after a restore, delete those topics", output);
+        await _first.Admin.DeleteTopicsAsync(["east.kept"]).ThrowIfAnyFailed();
+        await _first.RunAsync($"backup restore {folder.Path} --topic east.kept");
+        await MirrorAsync(["1", "2", "3"]);
+
+        // Sends the last value to each topic, and stops the connector once the mirrors have exactly these values.
+        async Task MirrorAsync(List<string> values)
+        {
+            await _first.ConnectAsync("PUT source/resume");
+            foreach (var topic in topics)
+            {
+                await second.ProduceAsync(topic, [values[^1]]);
+                await Eventually.AssertAsync(async () => Assert.Equal(values, await _first.ReadAsync($"east.{topic}")));
+            }
+            await StopSourceAsync("east.kept", copiedBefore: 0);
+        }
+    }
+
+    [Fact]
+    public async Task A_failover_does_not_start_a_connector_that_would_repeat_records_in_a_topic_of_the_target()
+    {
+        await using var second = await DevSite.StartAsync();
+        await second.CreateTopicsAsync("numbers", "own");
+        await StartSourceAsync("own", second);
+        await StopSourceAsync("own", copiedBefore: 0, second);
+        await StartSourceAsync("numbers", second);
+        await second.ConnectAsync("PUT source/resume");
+        await StopSourceAsync("numbers", copiedBefore: 0, second);
+        await second.Admin.DeleteTopicsAsync(["numbers"]).ThrowIfAnyFailed();
+        await StartSourceAsync("numbers");
+        await StopSourceAsync("numbers", copiedBefore: 0);
+        await _first.ConnectAsync("PUT source/resume");
+        await LinkWithOffsetsAsync(second);
+        await _first.Process.KillAsync();
+
+        var output = await second.LinksAsync("failover move");
+
+        Assert.Contains("source is stopped. It has the copied offsets, so it repeats records", output);
+        Assert.Equal("STOPPED", await StateOfSourceAsync(second));
+    }
+
+    [Fact]
+    public async Task A_standby_connector_with_other_configs_that_has_never_run_gets_the_copied_offsets()
+    {
+        await using var second = await DevSite.StartAsync();
+        var config = Generator("numbers");
+        config["max.interval"] = "40";
+        await second.ConnectAsync("POST ", new { name = "source", config, initial_state = "STOPPED" });
+        await StartSourceAsync("numbers");
+        var offsets = await StopSourceAsync("numbers", copiedBefore: 0);
+        await LinkAsync(second);
+
+        var output = await second.LinksAsync("promote move");
+
+        Assert.Contains("It has the copied offsets, but keeps its own values of max.interval.", output);
+        Assert.Equal(offsets, $"{await second.ConnectAsync("GET source/offsets")}");
+    }
+
+    private static Dictionary<string, string> Generator(string topic) => new()
+    {
+        ["connector.class"] = "DatagenConnector",
+        ["quickstart"] = "users",
+        ["kafka.topic"] = topic,
+        ["max.interval"] = "50",
+    };
+
+    private static async Task<string> StateOfSourceAsync(DevSite site) =>
+        $"{(await site.ConnectAsync("GET source/status"))!["connector"]!["state"]}";
+
+    private async Task StartMirrorAsync(DevSite from, string topics) =>
         await _first.ConnectAsync("PUT source/config", new Dictionary<string, string>
         {
-            ["connector.class"] = "DatagenConnector",
-            ["quickstart"] = "users",
-            ["kafka.topic"] = topic,
-            ["max.interval"] = "50",
+            ["connector.class"] = "MirrorSourceConnector",
+            ["source.cluster.alias"] = "east",
+            ["source.cluster.bootstrap.servers"] = from.Process.BootstrapServers,
+            ["target.cluster.alias"] = "west",
+            ["replication.factor"] = "1",
+            ["offset-syncs.topic.replication.factor"] = "1",
+            ["topics"] = topics,
         });
+
+    private async Task StartSourceAsync(string topic, DevSite? site = null) =>
+        await (site ?? _first).ConnectAsync("PUT source/config", Generator(topic));
+
+    private async Task LinkWithOffsetsAsync(DevSite target)
+    {
+        await LinkAsync(target);
+        await Eventually.TrueAsync(async () => (await target.ReadAsync(OffsetStandby)).Count > 0);
+    }
 
     private async Task LinkAsync(DevSite target)
     {
@@ -153,14 +239,14 @@ public sealed class ConnectorMoveTests : IAsyncLifetime
     }
 
     /// <summary>Waits for a new record, and returns the offsets that the stop has committed.</summary>
-    private async Task<string> StopSourceAsync(string topic, int copiedBefore)
+    private async Task<string> StopSourceAsync(string topic, int copiedBefore, DevSite? site = null)
     {
-        await Eventually.TrueAsync(async () => (await _first.ReadAsync(topic)).Count > copiedBefore);
-        await Eventually.TrueAsync(async () => $"{await _first.ConnectAsync("GET source/topics")}".Contains(topic));
-        await _first.ConnectAsync("PUT source/stop");
-        await Eventually.TrueAsync(async () =>
-            $"{(await _first.ConnectAsync("GET source/status"))!["connector"]!["state"]}" == "STOPPED");
+        site ??= _first;
+        await Eventually.TrueAsync(async () => (await site.ReadAsync(topic)).Count > copiedBefore);
+        await Eventually.TrueAsync(async () => $"{await site.ConnectAsync("GET source/topics")}".Contains(topic));
+        await site.ConnectAsync("PUT source/stop");
+        await Eventually.TrueAsync(async () => await StateOfSourceAsync(site) == "STOPPED");
         return await Eventually.MatchAsync(
-            async () => $"{await _first.ConnectAsync("GET source/offsets")}", offsets => offsets.Contains("partition"));
+            async () => $"{await site.ConnectAsync("GET source/offsets")}", offsets => offsets.Contains("partition"));
     }
 }
