@@ -154,7 +154,7 @@ internal sealed class LinkSurvey(LinkSettings settings, AdminClient source, Admi
         using var schemas = new SchemaSync(from, to, settings.SchemaIdGap, settings.OwnerIn(target))
         {
             Keys = new KeySync(settings.Config, source),
-            CopiesConfigs = settings.CopiesRegistryConfigs,
+            Configs = settings.CopiesRegistryConfigs ? new(source) : null,
         };
         try
         {

@@ -57,7 +57,7 @@ internal sealed class LinkTask(PluginContext context) : SourceTask
             _schemas = new SchemaSync(source, target, settings.SchemaIdGap, settings.OwnerIn(_state.Target))
             {
                 Keys = context.TaskId == 0 ? new KeySync(settings.Config, _state.Source) : null,
-                CopiesConfigs = context.TaskId == 0 && settings.CopiesRegistryConfigs,
+                Configs = context.TaskId == 0 && settings.CopiesRegistryConfigs ? new(_state.Source) : null,
             };
         }
         var schemaLoop = _schemas is null ? null : new SchemaLoop(_state, _schemas);

@@ -6,13 +6,27 @@ namespace Platform.Connectors.Links;
 /// <summary>Copies the configs of a registry and of its subjects, which can also have encryption rules.</summary>
 internal static class RegistryConfigs
 {
-    public const string CompatibilityField = "compatibilityLevel";
+    private const string CompatibilityField = "compatibilityLevel";
 
     private const string DefaultLevel = "BACKWARD";
 
     /// <summary>The body that gives another registry a config.</summary>
     public static JsonObject RequestOf(JsonObject config) => new(config.Select(field => KeyValuePair.Create(
         field.Key == CompatibilityField ? "compatibility" : field.Key, field.Value?.DeepClone())));
+
+    /// <summary>The path of the config of a subject or of a context.</summary>
+    public static string PathOf(string subject) => $"config/{Uri.EscapeDataString(subject)}";
+
+    /// <summary>Gives a subject the compatibility level that it has in the source, if it has one there.</summary>
+    public static async Task CopyCompatibilityAsync(
+        LinkedRegistry source, LinkedRegistry target, string subject, CancellationToken cancellation)
+    {
+        var config = await source.SendAsync(HttpMethod.Get, PathOf(subject), null, cancellation);
+        if (config?[CompatibilityField] is not { } level)
+            return;
+        var request = RequestOf(new() { [CompatibilityField] = level.DeepClone() });
+        await target.SendAsync(HttpMethod.Put, PathOf(subject), request, cancellation);
+    }
 
     /// <summary>Returns the source's global compatibility level if the target has another one.</summary>
     public static async Task<string?> FindOtherCompatibilityAsync(

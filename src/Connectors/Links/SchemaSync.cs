@@ -44,6 +44,7 @@ internal sealed class SchemaSync(
     private readonly LinkedRegistry _keyTarget = new(targetOptions with { MaxRetries = 0 });
 
     private readonly SemaphoreSlim _turn = new(1);
+    private readonly SubjectConfigs? _subjectConfigs;
 
     /// <summary>Is part of each schema with which this link reserves ids.</summary>
     private readonly string _mark = Convert.ToHexString(SHA256.HashData(Encoding.UTF8.GetBytes(owner)), 0, MarkBytes);
@@ -60,10 +61,11 @@ internal sealed class SchemaSync(
     /// <summary>Copies the encryption keys together with the schemas.</summary>
     public KeySync? Keys { get; init; }
 
-    /// <summary>Whether it copies the global config, and more of a subject's config than its compatibility.</summary>
-    public bool CopiesConfigs { get; init; }
-
-    private SubjectConfigs SubjectConfigs => field ??= new(_source, _target);
+    /// <summary>If set, it copies all configs, rather than only the compatibility of subjects.</summary>
+    public ConfiguredSubjects? Configs
+    {
+        init => _subjectConfigs = value is null ? null : new(_source, _target, value);
+    }
 
     /// <summary>Returns the comparison before the run. Its differences include the imports that have failed.</summary>
     /// <exception cref="RegistryException">A registry is unavailable, or denies the listing.</exception>
@@ -138,15 +140,12 @@ internal sealed class SchemaSync(
         var existing = await _target.ListLatestAsync(cancellation);
         var wanted = await _source.ListLatestAsync(cancellation);
         result.AddWithdrawn(wanted, existing);
-        if (!CopiesConfigs)
+        if (_subjectConfigs is null)
             return;
         var hasOwnSubjects = existing.Keys.Except(wanted.Keys).Any(subject => !ServiceCatalog.IsReserved(subject));
         if (await RegistryConfigs.CopyGlobalAsync(_source, _target, hasOwnSubjects, isDryRun, cancellation) is { } left)
             result.AddDivergence(DifferenceKind.Schema, null, left);
-        // A subject with other versions in the target is the target's own.
-        var subjects = wanted.Keys.Intersect(existing.Keys).Where(subject => !ServiceCatalog.IsReserved(subject))
-            .Except(result.Differences.Select(one => one.Resource).OfType<string>()).Order(StringComparer.Ordinal);
-        await SubjectConfigs.RunAsync([.. subjects], result, comparesAll, isDryRun, cancellation);
+        await _subjectConfigs.RunAsync(wanted.Keys, existing.Keys, result, comparesAll, isDryRun, cancellation);
     }
 
     public void Dispose()
@@ -248,6 +247,8 @@ internal sealed class SchemaSync(
         {
             try
             {
+                if (_subjectConfigs is not null)
+                    await _subjectConfigs.RemoveAliasAsync(subject.Key, cancellation);
                 await _target.InImportModeAsync(
                     subject.Key, () => ImportAsync(subject, live, cancellation), cancellation);
                 subjects.Remove(subject);
@@ -263,8 +264,7 @@ internal sealed class SchemaSync(
     private async Task ImportAsync(
         IGrouping<string, SchemaVersion> subject, HashSet<(string, int)> live, CancellationToken cancellation)
     {
-        var name = Uri.EscapeDataString(subject.Key);
-        var path = $"subjects/{name}/versions";
+        var path = $"subjects/{Uri.EscapeDataString(subject.Key)}/versions";
         // The import mode removes soft-deleted versions, so the target's versions are listed only now.
         var present = await _target.SendAsync(HttpMethod.Get, $"{path}?deleted=true", null, cancellation);
         var numbers = present?.AsArray().Select(number => (int)number!).ToHashSet() ?? [];
@@ -275,13 +275,10 @@ internal sealed class SchemaSync(
             if (!version.IsDisplaced && !live.Contains((subject.Key, version.Number)))
                 await _target.SendAsync(HttpMethod.Delete, $"{path}/{version.Number}", null, cancellation);
         }
-        var config = await _source.SendAsync(HttpMethod.Get, $"config/{name}", null, cancellation);
-        if (!CopiesConfigs && config?[RegistryConfigs.CompatibilityField] is var level)
-            config = level is null ? null : new JsonObject { [RegistryConfigs.CompatibilityField] = level.DeepClone() };
-        if (config is JsonObject { Count: > 0 } fields)
-            await _target.SendAsync(HttpMethod.Put, $"config/{name}", RegistryConfigs.RequestOf(fields), cancellation);
-        if (config is not null)
-            SubjectConfigs.OnCopied(subject.Key, config);
+        if (_subjectConfigs is null)
+            await RegistryConfigs.CopyCompatibilityAsync(_source, _target, subject.Key, cancellation);
+        else
+            await _subjectConfigs.OnImportedAsync(subject.Key, cancellation);
     }
 
     private async Task CleanUpAsync(CancellationToken cancellation)

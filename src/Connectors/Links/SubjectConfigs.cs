@@ -1,74 +1,133 @@
 using System.Text.Json.Nodes;
 using Platform.Operations.Copying;
+using Platform.Operations.Services;
 using Platform.Serialization.Registry;
 
 namespace Platform.Connectors.Links;
 
 /// <summary>
-/// Follows the configs of the subjects that both registries have. It replaces only a config that was equal in both, so
-/// a change in the target stays, and is reported. Not thread-safe.
+/// Follows the configs of the source's subjects and contexts. It replaces only a config that was equal in both
+/// registries, so a change in the target stays, and is reported. Not thread-safe.
 /// </summary>
-internal sealed class SubjectConfigs(LinkedRegistry source, LinkedRegistry target)
+internal sealed class SubjectConfigs(LinkedRegistry source, LinkedRegistry target, ConfiguredSubjects configured)
 {
+    private const string GlobalContext = ":.__GLOBAL:";
+
     /// <summary>No route lists the configs, so a large registry is compared in turns.</summary>
     private const int SubjectsPerRun = 50;
 
     /// <summary>By subject, the config that both registries last had; null if neither had one.</summary>
     private readonly Dictionary<string, JsonNode?> _common = [];
 
-    /// <summary>The subjects with a difference, which every run compares.</summary>
-    private HashSet<string> _reported = [];
+    /// <summary>The subjects that the next run compares out of turn, such as those with a difference.</summary>
+    private HashSet<string> _pending = [];
 
     private int _next;
 
-    public void OnCopied(string subject, JsonNode? config) => _common[subject] = config;
+    /// <summary>Copies the config of a subject that has got new versions. The next run reports a difference.</summary>
+    public async Task OnImportedAsync(string subject, CancellationToken cancellation)
+    {
+        if (await CopyAsync(subject, ownSubjects: [], isDryRun: false, cancellation) is not null)
+            _pending.Add(subject);
+    }
 
-    /// <param name="subjects">The subjects of both registries, in a stable order.</param>
+    /// <summary>Removes an outdated alias, through which an import would reach another subject.</summary>
+    /// <exception cref="RegistryException">The alias stays.</exception>
+    public async Task RemoveAliasAsync(string subject, CancellationToken cancellation)
+    {
+        if (await AliasAsync() is null)
+            return;
+        await OnImportedAsync(subject, cancellation);
+        if (await AliasAsync() is { } alias)
+            throw new RegistryException($"it is an alias of {alias} in the target. Delete its config there.");
+
+        async Task<string?> AliasAsync()
+        {
+            var config = await target.SendAsync(HttpMethod.Get, RegistryConfigs.PathOf(subject), null, cancellation);
+            return (string?)config?["alias"] is { Length: > 0 } alias ? alias : null;
+        }
+    }
+
+    /// <param name="wanted">The subjects that have versions in the source.</param>
+    /// <param name="existing">The subjects that have versions in the target.</param>
     /// <param name="result">Receives the differences that remain.</param>
     /// <param name="comparesAll">False if this run takes only its turn of the subjects.</param>
     /// <param name="isDryRun">Whether nothing is changed.</param>
     /// <param name="cancellation">Cancels the requests.</param>
-    public async Task RunAsync(List<string> subjects, SchemaComparison result, bool comparesAll, bool isDryRun,
-        CancellationToken cancellation)
+    public async Task RunAsync(ICollection<string> wanted, ICollection<string> existing, SchemaComparison result,
+        bool comparesAll, bool isDryRun, CancellationToken cancellation)
     {
-        _next = _next < subjects.Count ? _next : 0;
-        var due = comparesAll
-            ? subjects
-            : subjects.Skip(_next).Take(SubjectsPerRun).Union(subjects.Where(_reported.Contains));
+        await configured.RefreshAsync(skipsBackoff: comparesAll, cancellation);
+        if (configured.Problem is { } problem)
+            result.Differences.Add(problem);
+        var ownSubjects = existing.Except(wanted).Where(subject => !ServiceCatalog.IsReserved(subject)).ToHashSet();
+        // A config that the source has deleted is no longer in its list.
+        var copied = _common.Where(one => one.Value is not null && !existing.Contains(one.Key)).Select(one => one.Key);
+        var withoutVersions = configured.Names.Concat(copied).Except(wanted);
+        // A subject with other versions in the target is the target's own.
+        var diverged = result.Differences.Select(one => one.Resource).OfType<string>();
+        var subjects = wanted.Intersect(existing).Concat(withoutVersions).Except(diverged)
+            .Where(subject => !ServiceCatalog.IsReserved(subject)).Order(StringComparer.Ordinal).ToList();
         var reported = new HashSet<string>();
-        foreach (var subject in due.ToList())
+        foreach (var subject in comparesAll ? subjects : TakeTurn(subjects))
         {
-            var config = await CopyAsync(subject, isDryRun, cancellation);
+            var config = await CopyAsync(subject, ownSubjects, isDryRun, cancellation);
             var mode = await FindMissingModeAsync(subject, cancellation);
-            foreach (var problem in new[] { config, mode }.OfType<string>())
+            foreach (var description in new[] { config, mode }.OfType<string>())
             {
-                result.AddDivergence(DifferenceKind.Schema, subject, problem);
+                result.AddDivergence(DifferenceKind.Schema, subject, description);
                 reported.Add(subject);
             }
         }
-        _reported = reported;
-        _next += SubjectsPerRun;
+        _pending = reported;
+    }
+
+    /// <summary>Whether the config of a subject or of a context would affect one of the subjects.</summary>
+    private static bool AppliesToAny(string name, HashSet<string> subjects)
+    {
+        if (name == GlobalContext)
+            return subjects.Count > 0;
+        var isContext = name.StartsWith(":.", StringComparison.Ordinal) && name.IndexOf(':', 1) == name.Length - 1;
+        return isContext
+            ? subjects.Any(subject => subject.StartsWith(name, StringComparison.Ordinal))
+            : subjects.Contains(name);
+    }
+
+    private List<string> TakeTurn(List<string> subjects)
+    {
+        var first = _next < subjects.Count ? _next : 0;
+        _next = first + SubjectsPerRun;
+        return [.. subjects.Skip(first).Take(SubjectsPerRun).Union(subjects.Where(_pending.Contains))];
     }
 
     /// <summary>Returns the difference that remains, or null.</summary>
-    private async Task<string?> CopyAsync(string subject, bool isDryRun, CancellationToken cancellation)
+    private async Task<string?> CopyAsync(
+        string subject, HashSet<string> ownSubjects, bool isDryRun, CancellationToken cancellation)
     {
-        var path = $"config/{Uri.EscapeDataString(subject)}";
+        var path = RegistryConfigs.PathOf(subject);
         try
         {
             var wanted = await source.SendAsync(HttpMethod.Get, path, null, cancellation);
             var current = await target.SendAsync(HttpMethod.Get, path, null, cancellation);
-            var isEqual = RegistryConfigs.AreEqual(wanted, current);
-            if (!isEqual && !RegistryConfigs.AreEqual(_common.GetValueOrDefault(subject), current))
-                return $"The subject {subject} keeps another config in the target. Change it in one of the registries.";
-            if (!isEqual && !isDryRun)
+            if (RegistryConfigs.AreEqual(wanted, current))
             {
-                // A PUT keeps the fields that it omits.
-                await target.SendAsync(HttpMethod.Delete, path, null, cancellation);
-                _common.Remove(subject);
-                if (wanted is JsonObject { Count: > 0 } fields)
-                    await target.SendAsync(HttpMethod.Put, path, RegistryConfigs.RequestOf(fields), cancellation);
+                _common[subject] = wanted;
+                return null;
             }
+            if (AppliesToAny(subject, ownSubjects))
+            {
+                return $"The config of {subject} is not copied, because it would affect a subject that has versions "
+                    + "only in the target. Change it in one of the registries.";
+            }
+            if (!RegistryConfigs.AreEqual(_common.GetValueOrDefault(subject), current))
+                return $"The subject {subject} keeps another config in the target. Change it in one of the registries.";
+            if (isDryRun)
+                return null;
+            // A PUT keeps the fields that it omits.
+            await target.SendAsync(HttpMethod.Delete, path, null, cancellation);
+            _common.Remove(subject);
+            if (wanted is JsonObject { Count: > 0 } fields)
+                await target.SendAsync(HttpMethod.Put, path, RegistryConfigs.RequestOf(fields), cancellation);
             _common[subject] = wanted;
             return null;
         }

@@ -1,5 +1,3 @@
-using System.Net;
-using System.Net.Http.Json;
 using System.Text.Json;
 using Platform.Client.Admin;
 using Platform.Connect;
@@ -9,6 +7,7 @@ using Platform.Protocol;
 using Platform.Serialization.Registry;
 using Platform.Tests.Backups;
 using Platform.Tests.Cli;
+using static Platform.Tests.Links.RegistryRequests;
 
 namespace Platform.Tests.Links;
 
@@ -19,8 +18,6 @@ public sealed class RegistryStateTests : IAsyncLifetime
     private const string Keks = "dek-registry/v1/keks";
     private const string Dek = $"{Keks}/pii/deks/users-value";
     private const string Switch = "encryption.key.sync.enable";
-
-    private static readonly HttpClient Http = new();
 
     private BackupCluster _source = null!;
     private BackupCluster _target = null!;
@@ -232,64 +229,10 @@ public sealed class RegistryStateTests : IAsyncLifetime
         Assert.Equal([1], await _to.ListVersionsAsync("orders-value"));
     }
 
-    private static SchemaDraft Avro(string type) => new($"\"{type}\"", "AVRO", []);
-
     private static async Task CreateKeysAsync(BackupCluster cluster)
     {
         await CreateKekAsync(cluster, secret: "sesame");
         await SendAsync(cluster, $"POST {Keks}/pii/deks", new { subject = "users-value" });
-    }
-
-    [Theory]
-    [InlineData(false)]
-    [InlineData(true)]
-    public async Task The_global_config_is_copied_unless_the_target_has_its_own(bool hasOwn)
-    {
-        await SendAsync(_source, "PUT config", new { compatibility = "FULL", normalize = true });
-        await SendAsync(_source, "PUT config/users-value", new { compatibilityGroup = "major" });
-        await SendAsync(_source, "POST subjects/users-value/versions", new { schema = "\"string\"" });
-        if (hasOwn)
-            await SendAsync(_target, "PUT config", new { compatibility = "NONE" });
-        using var sync = new SchemaSync(new($"{_source.RegistryUrl}"), new($"{_target.RegistryUrl}"), 200_000, "move")
-        {
-            CopiesConfigs = true,
-        };
-
-        var result = await sync.RunAsync(SchemaWork.Import, default);
-
-        Assert.Equal(hasOwn, await SendAsync(_source, "GET config") != await SendAsync(_target, "GET config"));
-        Assert.Equal(hasOwn, result.Divergences.Exists(text => text.Contains("keeps its global config")));
-        Assert.Contains("major", await SendAsync(_target, "GET config/users-value"));
-    }
-
-    [Fact]
-    public async Task A_later_config_of_a_subject_is_copied_unless_the_target_has_changed_its_own()
-    {
-        const string Config = "config/users-value";
-        await SendAsync(_source, $"PUT {Config}", new { compatibility = "NONE", compatibilityGroup = "major" });
-        await _from.RegisterAsync("users-value", Avro("string"));
-        using var sync = new SchemaSync(new($"{_source.RegistryUrl}"), new($"{_target.RegistryUrl}"), 200_000, "move")
-        {
-            CopiesConfigs = true,
-        };
-        await sync.RunAsync(SchemaWork.Import, default);
-        await SendAsync(_source, $"DELETE {Config}");
-        await SendAsync(_source, $"PUT {Config}", new { compatibility = "FULL" });
-
-        Assert.Empty((await sync.RunAsync(SchemaWork.Import, default)).Differences);
-        Assert.Equal(await SendAsync(_source, $"GET {Config}"), await SendAsync(_target, $"GET {Config}"));
-
-        await SendAsync(_target, $"PUT {Config}", new { compatibility = "FORWARD" });
-        await SendAsync(_source, "PUT mode/users-value", new { mode = "READONLY" });
-
-        Assert.Collection((await sync.RunAsync(SchemaWork.Finish, default)).Divergences,
-            config => Assert.Contains("users-value keeps another config in the target", config),
-            mode => Assert.Contains("The mode READONLY of the subject users-value is not copied", mode));
-        Assert.Contains("FORWARD", await SendAsync(_target, $"GET {Config}"));
-
-        await SendAsync(_target, $"PUT {Config}", new { compatibility = "FULL" });
-        await SendAsync(_target, "PUT mode/users-value", new { mode = "READONLY" });
-        Assert.Empty((await sync.RunAsync(SchemaWork.Finish, default)).Differences);
     }
 
     private static Task<string> CreateKekAsync(BackupCluster cluster, string secret) => SendAsync(
@@ -298,17 +241,6 @@ public sealed class RegistryStateTests : IAsyncLifetime
 
     private static async Task<string?> KeyOfAsync(BackupCluster cluster, string path) =>
         JsonElement.Parse(await SendAsync(cluster, $"GET {path}")).GetProperty("keyMaterial").GetString();
-
-    private static async Task<string> SendAsync(BackupCluster cluster, string route, object? body = null)
-    {
-        var words = route.Split(' ');
-        using var request = new HttpRequestMessage(new(words[0]), $"{cluster.RegistryUrl}{words[1]}");
-        request.Content = body is null ? null : JsonContent.Create(body);
-        using var response = await Http.SendAsync(request);
-        var text = await response.Content.ReadAsStringAsync();
-        Assert.True(response.StatusCode is HttpStatusCode.OK or HttpStatusCode.NoContent, text);
-        return text;
-    }
 
     private async Task AssertSameKeyAsync(string path) =>
         Assert.Equal(await KeyOfAsync(_source, path), await KeyOfAsync(_target, path));

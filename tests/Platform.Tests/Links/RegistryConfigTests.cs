@@ -1,0 +1,186 @@
+using Platform.Client.Admin;
+using Platform.Connectors.Links;
+using Platform.Protocol;
+using Platform.Serialization.Registry;
+using Platform.Tests.Backups;
+using static Platform.Tests.Links.RegistryRequests;
+
+namespace Platform.Tests.Links;
+
+/// <summary>A link with the service registry copies all configs, and replaces none of the target's own.</summary>
+[Trait("Suite", "Slow")]
+public sealed class RegistryConfigTests : IAsyncLifetime
+{
+    private BackupCluster _source = null!;
+    private BackupCluster _target = null!;
+    private SchemaRegistryClient _from = null!;
+    private SchemaRegistryClient _to = null!;
+
+    public async Task InitializeAsync()
+    {
+        _source = await BackupCluster.StartAsync();
+        _target = await BackupCluster.StartAsync();
+        _from = await _source.StartRegistryAsync();
+        _to = await _target.StartRegistryAsync();
+    }
+
+    public async Task DisposeAsync()
+    {
+        _from.Dispose();
+        _to.Dispose();
+        await _source.DisposeAsync();
+        await _target.DisposeAsync();
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task The_global_config_is_copied_unless_the_target_has_its_own(bool hasOwn)
+    {
+        await SendAsync(_source, "PUT config", new { compatibility = "FULL", normalize = true });
+        await SendAsync(_source, "PUT config/users-value", new { compatibilityGroup = "major" });
+        await SendAsync(_source, "POST subjects/users-value/versions", new { schema = "\"string\"" });
+        if (hasOwn)
+            await SendAsync(_target, "PUT config", new { compatibility = "NONE" });
+        using var sync = Sync();
+
+        var result = await sync.RunAsync(SchemaWork.Import, default);
+
+        Assert.Equal(hasOwn, await SendAsync(_source, "GET config") != await SendAsync(_target, "GET config"));
+        Assert.Equal(hasOwn, result.Divergences.Exists(text => text.Contains("keeps its global config")));
+        Assert.Contains("major", await SendAsync(_target, "GET config/users-value"));
+    }
+
+    [Fact]
+    public async Task A_later_config_of_a_subject_is_copied_unless_the_target_has_changed_its_own()
+    {
+        const string Config = "config/users-value";
+        await SendAsync(_source, $"PUT {Config}", new { compatibility = "NONE", compatibilityGroup = "major" });
+        await _from.RegisterAsync("users-value", Avro("string"));
+        using var sync = Sync();
+        await sync.RunAsync(SchemaWork.Import, default);
+        await SendAsync(_source, $"DELETE {Config}");
+        await SendAsync(_source, $"PUT {Config}", new { compatibility = "FULL" });
+
+        Assert.Empty((await sync.RunAsync(SchemaWork.Import, default)).Differences);
+        Assert.Equal(await SendAsync(_source, $"GET {Config}"), await SendAsync(_target, $"GET {Config}"));
+
+        await SendAsync(_target, $"PUT {Config}", new { compatibility = "FORWARD" });
+        await SendAsync(_source, "PUT mode/users-value", new { mode = "READONLY" });
+
+        Assert.Collection((await sync.RunAsync(SchemaWork.Finish, default)).Divergences,
+            config => Assert.Contains("users-value keeps another config in the target", config),
+            mode => Assert.Contains("The mode READONLY of the subject users-value is not copied", mode));
+        Assert.Contains("FORWARD", await SendAsync(_target, $"GET {Config}"));
+
+        await SendAsync(_target, $"PUT {Config}", new { compatibility = "FULL" });
+        await SendAsync(_target, "PUT mode/users-value", new { mode = "READONLY" });
+        Assert.Empty((await sync.RunAsync(SchemaWork.Finish, default)).Differences);
+    }
+
+    [Fact]
+    public async Task A_new_version_does_not_replace_a_config_that_the_target_has_changed()
+    {
+        await SendAsync(_source, "PUT config/users", new { compatibility = "NONE" });
+        await _from.RegisterAsync("users", Avro("string"));
+        using var sync = Sync();
+        await sync.RunAsync(SchemaWork.Import, default);
+        await SendAsync(_target, "PUT config/users", new { compatibility = "FORWARD" });
+        await _from.RegisterAsync("users", Avro("int"));
+
+        var result = await sync.RunAsync(SchemaWork.Import, default);
+
+        Assert.Equal([1, 2], await _to.ListVersionsAsync("users"));
+        Assert.Contains("FORWARD", await SendAsync(_target, "GET config/users"));
+        Assert.Contains("users keeps another config in the target", Assert.Single(result.Divergences));
+    }
+
+    [Fact]
+    public async Task Aliases_and_the_configs_of_contexts_and_of_subjects_without_versions_are_copied()
+    {
+        await _from.RegisterAsync("users", Avro("string"));
+        using var sync = Sync();
+        await sync.RunAsync(SchemaWork.Import, default);
+        await SendAsync(_source, "PUT config/people", new { alias = "users" });
+        await SendAsync(_source, "PUT config/planned", new { compatibility = "FULL" });
+        await SendAsync(_source, "PUT config/:.staging:", new { compatibility = "NONE" });
+
+        Assert.Empty((await sync.RunAsync(SchemaWork.Import, default)).Differences);
+
+        foreach (var route in (string[])["subjects/people/versions/1/schema", "config/planned", "config/:.staging:"])
+            Assert.Equal(await SendAsync(_source, $"GET {route}"), await SendAsync(_target, $"GET {route}"));
+
+        await SendAsync(_source, "DELETE config/planned");
+        await SendAsync(_source, "DELETE config/people");
+        await _from.RegisterAsync("people", Avro("int"));
+
+        Assert.Empty((await sync.RunAsync(SchemaWork.Finish, default)).Differences);
+        Assert.Contains("BACKWARD", await SendAsync(_target, "GET config/planned?defaultToGlobal=true"));
+        Assert.Contains("int", await SendAsync(_target, "GET subjects/people/versions/1"));
+    }
+
+    [Theory]
+    [InlineData("own", "own")]
+    [InlineData(":.staging:", ":.staging:own")]
+    [InlineData(":.__GLOBAL:", "own")]
+    public async Task A_config_that_would_affect_a_subject_of_the_target_is_only_reported(string name, string own)
+    {
+        using var sync = Sync();
+        await sync.RunAsync(SchemaWork.Import, default);
+        await _to.RegisterAsync(own, Avro("string"));
+        await SendAsync(_source, $"PUT config/{name}", new { compatibility = "NONE" });
+
+        var result = await sync.RunAsync(SchemaWork.Import, default);
+
+        Assert.Contains(result.Divergences, text => text.StartsWith($"The config of {name} is not copied"));
+        Assert.Contains("BACKWARD", await SendAsync(_target, $"GET config/{own}?defaultToGlobal=true"));
+    }
+
+    [Fact]
+    public async Task A_subject_that_is_an_alias_in_the_target_blocks_a_promotion_until_the_alias_is_deleted()
+    {
+        await _from.RegisterAsync("users", Avro("string"));
+        using var sync = Sync();
+        await sync.RunAsync(SchemaWork.Import, default);
+        await SendAsync(_target, "PUT config/people", new { alias = "users" });
+        await _from.RegisterAsync("people", Avro("int"));
+
+        var conflict = Assert.Single((await sync.RunAsync(SchemaWork.Finish, default)).Conflicts);
+
+        Assert.Contains("people is not copied: it is an alias of users in the target", conflict);
+        await SendAsync(_target, "DELETE config/people");
+        Assert.Empty((await sync.RunAsync(SchemaWork.Finish, default)).Differences);
+        Assert.Contains("int", await SendAsync(_target, "GET subjects/people/versions/1"));
+    }
+
+    [Fact]
+    public async Task A_link_that_cannot_read_the_topic_of_the_registry_says_which_configs_it_omits()
+    {
+        await using var cluster = await BackupCluster.StartAsync(
+            brokers: 1, "super.users=User:admin", "allow.everyone.if.no.acl.found=true");
+        await SendAsync(_source, "PUT config/planned", new { compatibility = "FULL" });
+        using var sync = Sync(cluster.Admin);
+        var absent = Assert.Single((await sync.RunAsync(SchemaWork.Import, default)).Differences);
+        await cluster.CreateTopicAsync("_schemas");
+        await cluster.SendAsync([.. (await _source.ReadAsync("_schemas"))
+            .Select(record => BackupCluster.Record("_schemas", 0, record.Value, record.Key))]);
+        var describe = new AclBinding(AclResourceType.Topic, "_schemas", AclPatternType.Literal,
+            "User:ANONYMOUS", "*", AclOperation.Describe, AclPermission.Allow);
+        await cluster.Admin.CreateAclsAsync([describe]);
+
+        var denied = Assert.Single((await sync.RunAsync(SchemaWork.Import, default)).Differences);
+
+        Assert.Contains("are not copied, because the source has no topic _schemas", absent.Description);
+        Assert.Contains("has the topic _schemas, allow Read on it", denied.Description);
+        Assert.True(absent.IsExpected && denied.IsExpected);
+        await cluster.Admin.CreateAclsAsync([describe with { Operation = AclOperation.Read }]);
+        Assert.Empty((await sync.RunAsync(SchemaWork.Finish, default)).Differences);
+        Assert.Contains("FULL", await SendAsync(_target, "GET config/planned"));
+    }
+
+    private SchemaSync Sync(AdminClient? cluster = null) =>
+        new(new($"{_source.RegistryUrl}"), new($"{_target.RegistryUrl}"), idGap: 200_000, "move")
+        {
+            Configs = new(cluster ?? _source.Admin),
+        };
+}
