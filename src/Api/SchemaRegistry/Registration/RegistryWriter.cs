@@ -54,7 +54,9 @@ internal sealed class RegistryWriter(RegistryReader registry, ISchemaLog log, Ap
     {
         var basis = SubjectSnapshot.Of(registry, subject);
         var completed = Tagged(subject, Completed(subject, request));
-        var asked = registry.Filled(subject, registry.Parse(subject, completed, how.Normalize));
+        var parsed = registry.Parse(subject, completed, how.Normalize);
+        // An imported id must keep the metadata and the rules that it has in its own registry.
+        var asked = basis.Mode.TakesIds() ? parsed : registry.Filled(subject, parsed);
         var schema = registry.WithVersions(subject, asked);
         // What is imported comes as it was elsewhere, where versions may differ by nothing but their number.
         var same = registry.Find(subject, schema, Visibility.Live) is { } found
