@@ -39,7 +39,7 @@ internal sealed class QueueImport(
         "The webhook may still run in the other cluster. Delete it there, and set it again here.";
 
     private const string UnauthorizedWebhook = "Its webhook is UNAUTHORIZED, because it was set with an API key, or "
-        + "this cluster has another webhook.encryption.key. Set it again.";
+        + "this cluster has another webhook.encryption.key or authentication.method. Set it again.";
 
     protected override Task ExecuteAsync(CancellationToken stoppingToken) =>
         new HandoverWatch(LinkedService.Queues, options.QueuesTopic, gateway.Admin, logger)
@@ -245,7 +245,7 @@ internal sealed class QueueImport(
         {
             await log.ExecuteAsync(queue, new SetWebhook(webhook));
             var creator = webhook.Creator;
-            var canAuthenticate = creator?.IsWebhookKey != true && await creators.CanDecryptAsync(creator);
+            var canAuthenticate = creator?.IsWebhookKey != true && await creators.CanUseAsync(creator);
             return canAuthenticate ? "Its webhook starts." : UnauthorizedWebhook;
         }
         var cause = wasDisabled ? pusher!.Error : WaitingWebhook;

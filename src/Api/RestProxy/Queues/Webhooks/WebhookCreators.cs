@@ -65,14 +65,14 @@ internal sealed class WebhookCreators(
             await keys.DeleteAsync(await LoginOfAsync(creator));
     }
 
-    /// <summary>False if a proxy with another key has stored the creator's password.</summary>
-    public async Task<bool> CanDecryptAsync(WebhookCreator? creator) =>
-        creator?.EncryptedLogin is null || (cipher.HasKey && await LoginOfAsync(creator) is not null);
+    /// <summary>False if a proxy with another key or another kind of authentication has stored the creator.</summary>
+    public async Task<bool> CanUseAsync(WebhookCreator? creator) => FitsAuthentication(creator)
+        && (creator?.EncryptedLogin is null || (cipher.HasKey && await LoginOfAsync(creator) is not null));
 
     /// <summary>Runs work with the creator's services. Each call checks and renews the credentials.</summary>
     public async Task RunAsync(WebhookCreator? creator, Func<IServiceProvider, Task> work, CancellationToken stopping)
     {
-        if ((creator is null) != (options.Authentication == AuthenticationMethods.None))
+        if (!FitsAuthentication(creator))
             throw Unusable("authentication.method was turned on or off since");
         if (creator is null)
         {
@@ -87,6 +87,9 @@ internal sealed class WebhookCreators(
 
     private static ProblemException Unusable(string cause) =>
         new(40101, $"The credentials of the webhook's creator cannot be used, because {cause}. Set the webhook again.");
+
+    private bool FitsAuthentication(WebhookCreator? creator) =>
+        (creator is null) == (options.Authentication == AuthenticationMethods.None);
 
     private async Task<WebhookCreator> EncryptAsync(string login) =>
         new(EncryptedLogin: await cipher.EncryptAsync(login, Purpose)) { ClusterId = await cipher.ClusterIdAsync() };
