@@ -42,20 +42,26 @@ internal sealed class ConnectorImport(Worker worker)
 
     private static string ResumeAdvice(string connector) => $"Run 'platform connectors resume {connector}'";
 
-    private static string DescribeStop(string connector, List<string> differentConfigs, List<string> keptTopics)
+    private static StateEntry StandbyRecord(string connector) =>
+        ConfigRecords.Target(connector, TargetState.Stopped) with { Annotation = ConfigRecords.Imported };
+
+    private static string DescribeStop(
+        string connector, List<string> differentConfigs, List<string> keptTopics, bool isRestore)
     {
         List<string> sentences = [$"The connector {connector} is stopped."];
         if (differentConfigs.Count > 0)
-        {
-            sentences.Add($"It has the copied offsets, but keeps its own values of {Words.Names(differentConfigs)}. "
-                + $"{ResumeAdvice(connector)} once they are right.");
-        }
+            sentences.Add($"It has the copied offsets, but keeps its own values of {Words.Names(differentConfigs)}.");
         if (keptTopics.Count > 0)
         {
             sentences.Add("It has the copied offsets, so it repeats records in topics that were not copied: "
-                + $"{Words.Names(keptTopics)}. To avoid that after a restore, delete those topics, and restore them "
-                + "from the same backup before you resume it.");
+                + $"{Words.Names(keptTopics)}.");
         }
+        if (keptTopics.Count > 0 && isRestore)
+        {
+            sentences.Add("If the backup has such a topic, and no other producer writes to it, you can avoid that: "
+                + "check it with 'platform backup list --topic', delete the topic, and restore it too.");
+        }
+        sentences.Add($"{ResumeAdvice(connector)} {(keptTopics.Count > 0 ? "to continue" : "once they are right")}.");
         return string.Join(' ', sentences);
     }
 
@@ -127,11 +133,19 @@ internal sealed class ConnectorImport(Worker worker)
     private bool UsesOnlyKeptTopics(string connector, Handover handover) =>
         worker.Statuses.Current.TopicsOf(connector) is { Count: > 0 } used && !used.Any(handover.Topics.ContainsKey);
 
-    // A stopped connector has moved away if it has used the copied topics, and is a standby if it has used none.
-    // Without topic tracking, neither can be told from an unrelated connector.
-    private bool IsCounterpart(ConnectorEntry existing, List<string> different, Handover handover) =>
-        existing.Target == TargetState.Stopped && !different.Contains(ConnectorKeys.Class.Name)
-        && worker.Context.Config.Get(WorkerKeys.TrackTopics) && !UsesOnlyKeptTopics(existing.Name, handover);
+    /// <summary>Whether a connector with other configs is the copied one nevertheless.</summary>
+    private async Task<bool> IsCounterpartAsync(
+        ConnectorEntry existing, List<string> different, Handover handover, CancellationToken cancellation)
+    {
+        if (existing.Target != TargetState.Stopped || different.Contains(ConnectorKeys.Class.Name))
+            return false;
+        // It has moved away, and was changed in one of the clusters.
+        if (worker.Statuses.Current.TopicsOf(existing.Name).Count > 0)
+            return !UsesOnlyKeptTopics(existing.Name, handover);
+        // The list is also empty after a reset or without topic tracking. A standby has no offsets of its own.
+        return worker.Configs.Current.Standbys.Contains(existing.Name)
+            || (await worker.Offsets.ReadAsync(existing.Name, cancellation)).Count == 0;
+    }
 
     private async Task ReplayAsync(HandedCopy copy, Action<StateEntry, long> apply, CancellationToken cancellation)
     {
@@ -155,7 +169,7 @@ internal sealed class ConnectorImport(Worker worker)
         var existing = (await worker.ReadConfigAsync(cancellation)).Connectors.GetValueOrDefault(name);
         // A stopped connector with the same configs has moved away and now returns, or is from an interrupted import.
         var different = existing is null ? [] : DifferentConfigs(existing, connector);
-        if (different.Count > 0 && !IsCounterpart(existing!, different, handover))
+        if (different.Count > 0 && !await IsCounterpartAsync(existing!, different, handover, cancellation))
             return $"The connector {name} was not moved, because this cluster has another one of that name.";
         if (existing is { Target: not TargetState.Stopped })
             return $"The connector {name} is not stopped in this cluster, so it keeps its own offsets.";
@@ -171,18 +185,16 @@ internal sealed class ConnectorImport(Worker worker)
         var kept = existing is null || isSink ? [] : KeptTopicsOf(name, handover);
         if (different.Count == 0 && kept.Count == 0)
             return await DefineAsync(connector, offsets, handover, cancellation);
-        // Either cluster's configs can be the wanted ones, and its own can name further source partitions.
-        if (different.Count == 0)
-            await ReplaceOffsetsAsync(name, offsets, cancellation);
-        else
-            await worker.Offsets.WriteAsync(name, offsets, cancellation);
-        return DescribeStop(name, different, kept);
+        // Either cluster's configs can be the wanted ones.
+        await ReplaceOffsetsAsync(name, offsets, cancellation);
+        await worker.WriteConfigAsync([StandbyRecord(name)], cancellation);
+        return DescribeStop(name, different, kept, isRestore: handover.Definitions.KeepsOffsets);
     }
 
     private async Task ReplaceOffsetsAsync(
         string connector, Dictionary<OffsetMap, OffsetMap?> offsets, CancellationToken cancellation)
     {
-        // Offsets outlive a deleted connector, and those are not this one's.
+        // Any other offset belongs to a deleted connector, or to records that the copied topics lack.
         foreach (var partition in (await worker.Offsets.ReadAsync(connector, cancellation)).Keys)
             offsets.TryAdd(partition, null);
         await worker.Offsets.WriteAsync(connector, offsets, cancellation);
@@ -202,7 +214,7 @@ internal sealed class ConnectorImport(Worker worker)
         var inputs = isSink ? await InputsOfAsync(connector, cancellation) : [];
         var otherTopics = inputs.Where(one => !handover.Topics.ContainsKey(one)).ToList();
         var starts = wasRunning && mayStart && !lacksOffsets && otherTopics.Count == 0;
-        var target = ConfigRecords.Target(name, starts ? TargetState.Started : TargetState.Stopped);
+        var target = starts ? ConfigRecords.Target(name, TargetState.Started) : StandbyRecord(name);
         await worker.WriteConfigAsync([target, ConfigRecords.Connector(name, connector.Properties)], cancellation);
 
         var repeats = "It can repeat the records after its last copied offsets.";

@@ -1,4 +1,5 @@
 using Platform.Client.Admin;
+using Platform.Tests.Cli;
 
 namespace Platform.Tests.Links;
 
@@ -140,7 +141,8 @@ public sealed class ConnectorMoveTests : IAsyncLifetime
 
         var output = await _first.RunAsync($"backup restore {folder.Path} --exclude east.kept");
 
-        Assert.Contains("not copied: east.kept. To avoid that after a restore, delete those topics", output);
+        Assert.Contains("not copied: east.kept. If the backup has such a topic", output);
+        Assert.Equal(0, (await CliCluster.RunAsync($"backup list {folder.Path} --topic east.kept")).ExitCode);
         await _first.Admin.DeleteTopicsAsync(["east.kept"]).ThrowIfAnyFailed();
         await _first.RunAsync($"backup restore {folder.Path} --topic east.kept");
         await MirrorAsync(["1", "2", "3"]);
@@ -196,6 +198,73 @@ public sealed class ConnectorMoveTests : IAsyncLifetime
 
         Assert.Contains("It has the copied offsets, but keeps its own values of max.interval.", output);
         Assert.Equal(offsets, $"{await second.ConnectAsync("GET source/offsets")}");
+    }
+
+    [Fact]
+    public async Task A_standby_connector_from_an_earlier_import_gets_later_offsets_despite_other_configs()
+    {
+        await using var second = await DevSite.StartAsync();
+        await second.ConnectAsync("POST ", new { name = "own", config = Generator("own"), initial_state = "STOPPED" });
+        using var folder = new TemporaryDirectory();
+        await StartSourceAsync("numbers");
+        var earlier = await StopSourceAsync("numbers", copiedBefore: 0);
+        await RestoreInSecondAsync();
+        await second.Admin.DeleteTopicsAsync(["numbers"]).ThrowIfAnyFailed();
+        var records = (await _first.ReadAsync("numbers")).Count;
+        await _first.ConnectAsync("PATCH source/config", new Dictionary<string, string> { ["max.interval"] = "40" });
+        await _first.ConnectAsync("PUT source/resume");
+        var later = await StopSourceAsync("numbers", records);
+        Assert.NotEqual(earlier, later);
+
+        await RestoreInSecondAsync();
+
+        Assert.Equal(later, $"{await second.ConnectAsync("GET source/offsets")}");
+
+        async Task RestoreInSecondAsync()
+        {
+            await _first.RunAsync($"backup create {folder.Path}");
+            await second.RunAsync($"backup restore {folder.Path} --topic numbers --topic _connect-*");
+        }
+    }
+
+    [Fact]
+    public async Task An_unrelated_connector_whose_topics_were_reset_keeps_its_offsets()
+    {
+        await using var second = await DevSite.StartAsync();
+        await second.CreateTopicsAsync("own");
+        await StartSourceAsync("own", second);
+        var own = await StopSourceAsync("own", copiedBefore: 0, second);
+        await second.ConnectAsync("PUT source/topics/reset");
+        await StartSourceAsync("numbers");
+        await StopSourceAsync("numbers", copiedBefore: 0);
+        await LinkAsync(second);
+
+        Assert.Contains("this cluster has another one of that name", await second.LinksAsync("promote move"));
+
+        Assert.Equal(own, $"{await second.ConnectAsync("GET source/offsets")}");
+    }
+
+    [Fact]
+    public async Task A_changed_connector_skips_no_source_partition_that_got_its_first_offset_after_the_backup()
+    {
+        await using var second = await DevSite.StartAsync();
+        await second.CreateTopicsAsync("early", "late");
+        await second.ProduceAsync("early", ["1"]);
+        await StartMirrorAsync(second, "early,late");
+        await StopSourceAsync("east.early", copiedBefore: 0);
+        using var folder = new TemporaryDirectory();
+        await _first.RunAsync($"backup create {folder.Path}");
+        await _first.ConnectAsync("PATCH source/config", new Dictionary<string, string> { ["tasks.max"] = "1" });
+        await second.ProduceAsync("late", ["1", "2"]);
+        await _first.ConnectAsync("PUT source/resume");
+        await StopSourceAsync("east.late", copiedBefore: 1);
+        await _first.Admin.DeleteTopicsAsync(["east.early", "east.late", "numbers"]).ThrowIfAnyFailed();
+
+        await _first.RunAsync($"backup restore {folder.Path}");
+
+        await _first.ConnectAsync("PUT source/resume");
+        await second.ProduceAsync("late", ["3"]);
+        await Eventually.AssertAsync(async () => Assert.Equal(["1", "2", "3"], await _first.ReadAsync("east.late")));
     }
 
     private static Dictionary<string, string> Generator(string topic) => new()
