@@ -11,19 +11,28 @@ namespace Platform.Connectors.Links;
 /// Reads from the source registry's topic which subjects and contexts have a config or a mode. No route lists those
 /// without versions, such as aliases. Not thread-safe.
 /// </summary>
-internal sealed class ConfiguredSubjects(AdminClient source)
+/// <param name="source">The source cluster.</param>
+/// <param name="topicName">Returns the topic's name, which the source can declare at any time.</param>
+internal sealed class ConfiguredSubjects(AdminClient source, Func<string> topicName)
 {
+    private const string ConfigKey = "CONFIG";
+
     // Brokers log each denied request, and a hosted source never grants this one.
     private static readonly TimeSpan DeniedInterval = TimeSpan.FromMinutes(5);
 
-    private readonly StateTopic _topic = new(TopicKinds.Schemas, source);
-    private readonly HashSet<(string KeyType, string Subject)> _keys = [];
+    /// <summary>Whether the last record of each key has a value.</summary>
+    private readonly Dictionary<(string KeyType, string Subject), bool> _keys = [];
+
     private Uuid _topicId;
     private long _nextOffset;
     private DateTimeOffset _nextAttempt;
 
     /// <summary>The result of the last successful read.</summary>
-    public IEnumerable<string> Names => _keys.Select(key => key.Subject).Distinct();
+    public IEnumerable<string> Names => _keys.Where(one => one.Value).Select(one => one.Key.Subject).Distinct();
+
+    /// <summary>The subjects whose config was deleted, until compaction removes its tombstone.</summary>
+    public IEnumerable<string> Deleted =>
+        _keys.Where(one => !one.Value && one.Key.KeyType == ConfigKey).Select(one => one.Key.Subject);
 
     /// <summary>Why <see cref="Names"/> may be incomplete, or null.</summary>
     public Difference? Problem { get; private set; }
@@ -37,16 +46,17 @@ internal sealed class ConfiguredSubjects(AdminClient source)
         if (!skipsBackoff && Now < _nextAttempt)
             return;
         const string Statement = "The configs of subjects without versions, such as aliases, are not copied";
+        var name = topicName();
         try
         {
-            Problem = await TryReadAsync(cancellation)
+            Problem = await TryReadAsync(name, cancellation)
                 ? null
-                : Expected($"{Statement}, because the source has no topic {_topic.Name}. Set them in the target.");
+                : Expected($"{Statement}, because the source has no topic {name}. Set them in the target.");
             _nextAttempt = default;
         }
         catch (KafkaException error) when (error.Code == ErrorCode.TopicAuthorizationFailed)
         {
-            Problem = Expected($"{Statement}. If the source has the topic {_topic.Name}, allow Read on it.");
+            Problem = Expected($"{Statement}. If the source has the topic {name}, allow Read on it.");
             _nextAttempt = Now + DeniedInterval;
         }
         catch (KafkaException error)
@@ -58,13 +68,13 @@ internal sealed class ConfiguredSubjects(AdminClient source)
     }
 
     /// <summary>Returns false if the topic does not exist.</summary>
-    private async Task<bool> TryReadAsync(CancellationToken cancellation)
+    private async Task<bool> TryReadAsync(string name, CancellationToken cancellation)
     {
-        var topic = (await source.DescribeTopicsAsync([_topic.Name], cancellation))[0];
+        var topic = (await source.DescribeTopicsAsync([name], cancellation))[0];
         if (topic.Error == ErrorCode.UnknownTopicOrPartition)
             return false;
-        KafkaException.ThrowIfError(topic.Error, _topic.Name);
-        var end = await _topic.EndOffsetAsync(cancellation);
+        KafkaException.ThrowIfError(topic.Error, name);
+        var end = await new StateTopic(TopicKinds.Schemas, source, name).EndOffsetAsync(cancellation);
         if (topic.Id != _topicId || end < _nextOffset)
         {
             _keys.Clear();
@@ -74,7 +84,7 @@ internal sealed class ConfiguredSubjects(AdminClient source)
         if (end == _nextOffset)
             return true;
         await using var reader = new RangeReader(source.Cluster.Options);
-        await foreach (var record in reader.ReadAsync(new(_topic.Name, 0), _nextOffset, end, cancellation))
+        await foreach (var record in reader.ReadAsync(new(name, 0), _nextOffset, end, cancellation))
             Apply(record);
         _nextOffset = end;
         return true;
@@ -87,13 +97,10 @@ internal sealed class ConfiguredSubjects(AdminClient source)
             var key = JsonElement.Parse(record.Key.GetValueOrDefault().Span);
             var type = key.GetProperty("keytype").GetString();
             // The global config and the global mode have no subject.
-            if (type is not ("CONFIG" or "MODE") || !key.TryGetProperty("subject", out var name)
+            if (type is not (ConfigKey or "MODE") || !key.TryGetProperty("subject", out var name)
                 || name.GetString() is not { Length: > 0 } subject)
                 return;
-            if (record.Value is null)
-                _keys.Remove((type, subject));
-            else
-                _keys.Add((type, subject));
+            _keys[(type, subject)] = record.Value is not null;
         }
         catch (Exception error) when (error is JsonException or InvalidOperationException or KeyNotFoundException)
         {

@@ -63,6 +63,13 @@ internal sealed class LinkState(LinkSettings settings) : IAsyncDisposable
 
     public bool Owns(string topic) => LinkAdmin.TaskOf(topic, _tasks) == settings.Context.TaskId;
 
+    /// <summary>Replaces the reported differences of the registries. Only the first task compares all of them.</summary>
+    public void Report(SchemaComparison schemas)
+    {
+        if (settings.Context.TaskId == 0)
+            Problems["schema conflicts"] = [.. schemas.Differences.Union(schemas.Collisions)];
+    }
+
     /// <summary>The ACLs and quotas that the link may change, given a listing of the source's topics.</summary>
     public AccessScope ScopeOf(SourceTopics source) => source.ScopeFor(
         source.Selected.Union(Mirrors.Select(topic => topic.Name)), OtherTopics, Standbys);

@@ -29,7 +29,7 @@ internal sealed class LinkSurvey(LinkSettings settings, AdminClient source, Admi
             await CheckAsync(DifferenceKind.Group, "group offsets", () => CheckGroupsAsync(cancellation));
         if (settings.Config.Get(ClusterLinkConnector.SyncsAcls))
             await CheckAsync(DifferenceKind.Acl, "ACLs", () => CheckAclsAsync(scope, cancellation));
-        await CheckSchemasAsync(cancellation);
+        await CheckSchemasAsync(topics, cancellation);
         Differences.AddRange(await new Exclusions(settings, source, target).FindAsync(topics, scope, cancellation));
         Differences = [.. Differences.OrderBy(difference => difference.IsExpected)];
     }
@@ -147,14 +147,14 @@ internal sealed class LinkSurvey(LinkSettings settings, AdminClient source, Admi
             Differences.AddRange(await LoginCheck.FindMissingAsync(settings, source, target, copies, cancellation));
     }
 
-    private async Task CheckSchemasAsync(CancellationToken cancellation)
+    private async Task CheckSchemasAsync(SourceTopics topics, CancellationToken cancellation)
     {
         if (settings.Registries is not var (from, to))
             return;
         using var schemas = new SchemaSync(from, to, settings.SchemaIdGap, settings.OwnerIn(target))
         {
             Keys = new KeySync(settings.Config, source),
-            Configs = settings.CopiesRegistryConfigs ? new(source) : null,
+            Configs = settings.CopiesRegistryConfigs ? new(source, () => topics.SchemasTopic) : null,
         };
         try
         {

@@ -57,7 +57,9 @@ internal sealed class LinkTask(PluginContext context) : SourceTask
             _schemas = new SchemaSync(source, target, settings.SchemaIdGap, settings.OwnerIn(_state.Target))
             {
                 Keys = context.TaskId == 0 ? new KeySync(settings.Config, _state.Source) : null,
-                Configs = context.TaskId == 0 && settings.CopiesRegistryConfigs ? new(_state.Source) : null,
+                Configs = context.TaskId == 0 && settings.CopiesRegistryConfigs
+                    ? new(_state.Source, () => _state.SourceTopics.SchemasTopic)
+                    : null,
             };
         }
         var schemaLoop = _schemas is null ? null : new SchemaLoop(_state, _schemas);

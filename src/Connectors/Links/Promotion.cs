@@ -88,8 +88,13 @@ internal sealed class Promotion(
     /// <summary>Returns what the operator must resolve first, or null.</summary>
     private async Task<string?> SyncAsync(List<LinkedTopic> topics, CancellationToken cancellation)
     {
-        if (schemas is not null && await schemas.RunAsync(SchemaWork.Finish, cancellation) is { Blocker: { } blocker })
-            return blocker.Description;
+        if (schemas is not null)
+        {
+            var comparison = await schemas.RunAsync(SchemaWork.Finish, cancellation);
+            state.Report(comparison);
+            if (comparison.Blocker is { } blocker)
+                return blocker.Description;
+        }
         if (access is not null)
             await access.RunAsync(cancellation);
         if (topics.Count > 0)

@@ -10,9 +10,23 @@ internal static class RegistryConfigs
 
     private const string DefaultLevel = "BACKWARD";
 
+    /// <summary>The switches that are on unless a config turns them off.</summary>
+    private static readonly string[] OnByDefault = ["validateNewSchemas", "validateRules"];
+
     /// <summary>The body that gives another registry a config.</summary>
-    public static JsonObject RequestOf(JsonObject config) => new(config.Select(field => KeyValuePair.Create(
-        field.Key == CompatibilityField ? "compatibility" : field.Key, field.Value?.DeepClone())));
+    /// <param name="config">The wanted config.</param>
+    /// <param name="replaced">The registry's config. A PUT keeps the fields that it omits, so it clears these.</param>
+    public static JsonObject RequestOf(JsonObject config, JsonNode? replaced = null) =>
+        new(FieldsOf(config, replaced).Select(field => KeyValuePair.Create(
+            field == CompatibilityField ? "compatibility" : field, config[field]?.DeepClone())));
+
+    /// <summary>Returns the subject that another one is an alias of, or null.</summary>
+    public static async Task<string?> AliasOfAsync(
+        LinkedRegistry registry, string subject, CancellationToken cancellation)
+    {
+        var config = await registry.SendAsync(HttpMethod.Get, PathOf(subject), null, cancellation);
+        return (string?)config?["alias"] is { Length: > 0 } alias ? alias : null;
+    }
 
     /// <summary>The path of the config of a subject or of a context.</summary>
     public static string PathOf(string subject) => $"config/{Uri.EscapeDataString(subject)}";
@@ -50,14 +64,12 @@ internal static class RegistryConfigs
         if (await source.SendAsync(HttpMethod.Get, "config", null, cancellation) is not JsonObject wanted
             || await target.SendAsync(HttpMethod.Get, "config", null, cancellation) is not JsonObject current)
             return null;
-        // Registries differ in whether they return the switches that are off.
-        var different = wanted.Where(field => IsSet(field.Value))
-            .Where(field => !JsonNode.DeepEquals(field.Value, current[field.Key]))
-            .Select(field => field.Key).ToList();
+        var different = FieldsOf(wanted, current)
+            .Where(field => !JsonNode.DeepEquals(GlobalValueOf(wanted, field), GlobalValueOf(current, field))).ToList();
         if (different.Count == 0)
             return null;
         var isUnchanged = (string?)current[CompatibilityField] == DefaultLevel
-            && different.TrueForAll(field => field == CompatibilityField || !IsSet(current[field]));
+            && different.TrueForAll(field => field == CompatibilityField || GlobalValueOf(current, field) is null);
         if (hasOwnSubjects || !isUnchanged)
         {
             return $"The target's registry keeps its global config, which differs in {string.Join(", ", different)}. "
@@ -68,11 +80,14 @@ internal static class RegistryConfigs
         return null;
     }
 
-    /// <summary>Whether two configs have the same effect. Null is the absence of a config.</summary>
-    public static bool AreEqual(JsonNode? left, JsonNode? right) => Includes(left, right) && Includes(right, left);
+    /// <summary>Whether two configs of a subject are equal. Null is the absence of a config.</summary>
+    public static bool AreEqual(JsonNode? left, JsonNode? right) =>
+        FieldsOf(left, right).All(field => JsonNode.DeepEquals(left?[field], right?[field]));
 
-    private static bool Includes(JsonNode? whole, JsonNode? part) => part is not JsonObject fields
-        || fields.All(field => !IsSet(field.Value) || JsonNode.DeepEquals(field.Value, whole?[field.Key]));
+    private static IEnumerable<string> FieldsOf(params JsonNode?[] configs) =>
+        configs.OfType<JsonObject>().SelectMany(config => config.Select(field => field.Key)).Distinct();
 
-    private static bool IsSet(JsonNode? value) => value is not null && !JsonNode.DeepEquals(value, false);
+    // Registries differ in whether they return a switch that has its default.
+    private static JsonNode? GlobalValueOf(JsonObject config, string field) =>
+        JsonNode.DeepEquals(config[field], OnByDefault.Contains(field)) ? null : config[field];
 }

@@ -59,7 +59,7 @@ internal sealed class SchemaLoop
         }
         if (!Imports)
             return;
-        _state.Problems["schema conflicts"] = [.. result.Differences.Union(result.Collisions)];
+        _state.Report(result);
         if (result.Blocker is null)
             _state.SchemasCopiedMs = startedMs;
     }

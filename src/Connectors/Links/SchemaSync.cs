@@ -228,10 +228,20 @@ internal sealed class SchemaSync(
         if (_equivalent.Contains(pair))
             return true;
         var found = await _target.LookUpAsync(existing.Subject, wanted.With(SchemaFields), cancellation);
-        if (found?.Content != existing.Content)
+        if (found?.Content != existing.Content && !await HasCopiedAliasAsync(wanted, existing, cancellation))
             return false;
         _equivalent.Add(pair);
         return true;
+    }
+
+    // A lookup follows an alias. The link copies one only after it has found the subject's versions to be equal.
+    private async Task<bool> HasCopiedAliasAsync(
+        SchemaVersion wanted, SchemaVersion existing, CancellationToken cancellation)
+    {
+        if (wanted.Subject != existing.Subject || wanted.Number != existing.Number)
+            return false;
+        return await RegistryConfigs.AliasOfAsync(_target, existing.Subject, cancellation) is { } alias
+            && alias == await RegistryConfigs.AliasOfAsync(_source, wanted.Subject, cancellation);
     }
 
     /// <summary>
@@ -247,8 +257,7 @@ internal sealed class SchemaSync(
         {
             try
             {
-                if (_subjectConfigs is not null)
-                    await _subjectConfigs.RemoveAliasAsync(subject.Key, cancellation);
+                await RequireNoAliasAsync(subject.Key, cancellation);
                 await _target.InImportModeAsync(
                     subject.Key, () => ImportAsync(subject, live, cancellation), cancellation);
                 subjects.Remove(subject);
@@ -259,6 +268,20 @@ internal sealed class SchemaSync(
             }
         }
         return failures;
+    }
+
+    // An import through an alias would reach another subject.
+    private async Task RequireNoAliasAsync(string subject, CancellationToken cancellation)
+    {
+        var alias = await RegistryConfigs.AliasOfAsync(_target, subject, cancellation);
+        if (alias is not null && _subjectConfigs is not null)
+        {
+            // The source may have deleted it.
+            await _subjectConfigs.FollowAsync(subject, cancellation);
+            alias = await RegistryConfigs.AliasOfAsync(_target, subject, cancellation);
+        }
+        if (alias is not null)
+            throw new RegistryException($"it is an alias of {alias} in the target. Delete its config there.");
     }
 
     private async Task ImportAsync(
@@ -278,7 +301,7 @@ internal sealed class SchemaSync(
         if (_subjectConfigs is null)
             await RegistryConfigs.CopyCompatibilityAsync(_source, _target, subject.Key, cancellation);
         else
-            await _subjectConfigs.OnImportedAsync(subject.Key, cancellation);
+            await _subjectConfigs.FollowAsync(subject.Key, cancellation);
     }
 
     private async Task CleanUpAsync(CancellationToken cancellation)

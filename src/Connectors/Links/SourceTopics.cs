@@ -24,6 +24,8 @@ internal sealed class SourceTopics(LinkSettings settings, IReadOnlyList<TopicMet
 
     private IEnumerable<string> Names => all.Select(topic => topic.Name);
 
+    public string SchemasTopic => catalog.TopicOf(TopicKinds.Schemas);
+
     public TopicKind? KindOf(string topic) => catalog.KindOf(topic);
 
     /// <param name="mirrored">The topics that the link mirrors, or is about to.</param>

@@ -24,28 +24,11 @@ internal sealed class SubjectConfigs(LinkedRegistry source, LinkedRegistry targe
 
     private int _next;
 
-    /// <summary>Copies the config of a subject that has got new versions. The next run reports a difference.</summary>
-    public async Task OnImportedAsync(string subject, CancellationToken cancellation)
+    /// <summary>Copies the config of one subject out of turn. The next run reports a difference.</summary>
+    public async Task FollowAsync(string subject, CancellationToken cancellation)
     {
         if (await CopyAsync(subject, ownSubjects: [], isDryRun: false, cancellation) is not null)
             _pending.Add(subject);
-    }
-
-    /// <summary>Removes an outdated alias, through which an import would reach another subject.</summary>
-    /// <exception cref="RegistryException">The alias stays.</exception>
-    public async Task RemoveAliasAsync(string subject, CancellationToken cancellation)
-    {
-        if (await AliasAsync() is null)
-            return;
-        await OnImportedAsync(subject, cancellation);
-        if (await AliasAsync() is { } alias)
-            throw new RegistryException($"it is an alias of {alias} in the target. Delete its config there.");
-
-        async Task<string?> AliasAsync()
-        {
-            var config = await target.SendAsync(HttpMethod.Get, RegistryConfigs.PathOf(subject), null, cancellation);
-            return (string?)config?["alias"] is { Length: > 0 } alias ? alias : null;
-        }
     }
 
     /// <param name="wanted">The subjects that have versions in the source.</param>
@@ -61,9 +44,8 @@ internal sealed class SubjectConfigs(LinkedRegistry source, LinkedRegistry targe
         if (configured.Problem is { } problem)
             result.Differences.Add(problem);
         var ownSubjects = existing.Except(wanted).Where(subject => !ServiceCatalog.IsReserved(subject)).ToHashSet();
-        // A config that the source has deleted is no longer in its list.
-        var copied = _common.Where(one => one.Value is not null && !existing.Contains(one.Key)).Select(one => one.Key);
-        var withoutVersions = configured.Names.Concat(copied).Except(wanted);
+        // The link does not copy the deletion of a subject, which also deletes its config.
+        var withoutVersions = configured.Names.Concat(configured.Deleted.Except(existing)).Except(wanted);
         // A subject with other versions in the target is the target's own.
         var diverged = result.Differences.Select(one => one.Resource).OfType<string>();
         var subjects = wanted.Intersect(existing).Concat(withoutVersions).Except(diverged)
@@ -123,11 +105,11 @@ internal sealed class SubjectConfigs(LinkedRegistry source, LinkedRegistry targe
                 return $"The subject {subject} keeps another config in the target. Change it in one of the registries.";
             if (isDryRun)
                 return null;
-            // A PUT keeps the fields that it omits.
-            await target.SendAsync(HttpMethod.Delete, path, null, cancellation);
-            _common.Remove(subject);
+            // With one request, a rejected config leaves the earlier one in effect.
             if (wanted is JsonObject { Count: > 0 } fields)
-                await target.SendAsync(HttpMethod.Put, path, RegistryConfigs.RequestOf(fields), cancellation);
+                await target.SendAsync(HttpMethod.Put, path, RegistryConfigs.RequestOf(fields, current), cancellation);
+            else
+                await target.SendAsync(HttpMethod.Delete, path, null, cancellation);
             _common[subject] = wanted;
             return null;
         }
@@ -145,6 +127,10 @@ internal sealed class SubjectConfigs(LinkedRegistry source, LinkedRegistry targe
         {
             var mode = (string?)(await source.SendAsync(HttpMethod.Get, path, null, cancellation))?["mode"];
             if (mode?.StartsWith("READONLY", StringComparison.Ordinal) != true)
+                return null;
+            // Every subject shows this global mode, with which an operator freezes the source for a move.
+            var global = (string?)(await source.SendAsync(HttpMethod.Get, "mode", null, cancellation))?["mode"];
+            if (global == "READONLY_OVERRIDE")
                 return null;
             var current = await target.SendAsync(HttpMethod.Get, path, null, cancellation);
             return mode == (string?)current?["mode"]

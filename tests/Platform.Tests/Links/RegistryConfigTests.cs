@@ -136,11 +136,13 @@ public sealed class RegistryConfigTests : IAsyncLifetime
         Assert.Contains("BACKWARD", await SendAsync(_target, $"GET config/{own}?defaultToGlobal=true"));
     }
 
-    [Fact]
-    public async Task A_subject_that_is_an_alias_in_the_target_blocks_a_promotion_until_the_alias_is_deleted()
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task An_alias_in_the_target_blocks_the_promotion_of_that_subject_until_it_is_deleted(bool hasService)
     {
         await _from.RegisterAsync("users", Avro("string"));
-        using var sync = Sync();
+        using var sync = Sync(hasService: hasService);
         await sync.RunAsync(SchemaWork.Import, default);
         await SendAsync(_target, "PUT config/people", new { alias = "users" });
         await _from.RegisterAsync("people", Avro("int"));
@@ -178,9 +180,101 @@ public sealed class RegistryConfigTests : IAsyncLifetime
         Assert.Contains("FULL", await SendAsync(_target, "GET config/planned"));
     }
 
-    private SchemaSync Sync(AdminClient? cluster = null) =>
+    [Theory]
+    [InlineData("config")]
+    [InlineData("config/users")]
+    public async Task A_switch_that_is_off_is_copied(string path)
+    {
+        await SendAsync(_source, "PUT config", new { normalize = true });
+        await SendAsync(_source, $"PUT {path}", new { validateNewSchemas = false, normalize = false });
+        await _from.RegisterAsync("users", Avro("string"));
+        using var sync = Sync();
+
+        Assert.Empty((await sync.RunAsync(SchemaWork.Finish, default)).Differences);
+
+        const string Route = "GET config/users?defaultToGlobal=true";
+        Assert.Equal(await SendAsync(_source, Route), await SendAsync(_target, Route));
+    }
+
+    [Theory]
+    [InlineData("config", "keeps its global config, which differs in overrideMetadata")]
+    [InlineData("config/planned", "planned keeps another config in the target")]
+    public async Task A_config_that_was_deleted_between_two_tasks_is_reported(string path, string report)
+    {
+        await SendAsync(_source, $"PUT {path}", ConfigOfOwner("old"));
+        using (var first = Sync())
+            await first.RunAsync(SchemaWork.Import, default);
+        await SendAsync(_source, $"DELETE {path}");
+        using var sync = Sync();
+
+        Assert.Contains(report, Assert.Single((await sync.RunAsync(SchemaWork.Finish, default)).Divergences));
+    }
+
+    [Fact]
+    public async Task An_imported_version_gets_nothing_from_the_outdated_config_of_the_target()
+    {
+        await SendAsync(_source, "PUT config/users", ConfigOfOwner("old"));
+        await _from.RegisterAsync("users", Avro("int"));
+        using var sync = Sync();
+        await sync.RunAsync(SchemaWork.Import, default);
+        await SendAsync(_source, "PUT config/users", ConfigOfOwner("new"));
+        await _from.RegisterAsync("users", Avro("long"));
+
+        await sync.RunAsync(SchemaWork.Import, default);
+
+        Assert.Contains("""{"owner":"new"}""", await SendAsync(_target, "GET subjects/users/versions/2"));
+    }
+
+    [Fact]
+    public async Task A_rejected_config_leaves_the_earlier_one_in_effect()
+    {
+        await SendAsync(_source, "PUT config/users", ConfigOfOwner("old"));
+        await SendAsync(_source, "PUT config/users", new { compatibility = "FULL" });
+        await SendAsync(_target, "PUT config", new { compatibility = "FULL", compatibilityPolicy = "LOGICAL" });
+        using var sync = Sync();
+        await sync.RunAsync(SchemaWork.Import, default);
+        await SendAsync(_source, "PUT config/users", new { compatibility = "FORWARD" });
+
+        var result = await sync.RunAsync(SchemaWork.Import, default);
+
+        Assert.Contains(result.Divergences, text => text.StartsWith("The config of the subject users is not copied"));
+        Assert.Contains("""{"owner":"old"}""", await SendAsync(_target, "GET config/users"));
+    }
+
+    [Fact]
+    public async Task A_copied_alias_is_no_id_collision_for_a_later_task()
+    {
+        const string Unsorted = """{"type":"record","name":"U","fields":[],"z":"1","a":"2"}""";
+        await SendAsync(_target, "PUT config", new { normalize = true });
+        await _from.RegisterAsync("old", new(Unsorted, "AVRO", []));
+        await _from.RegisterAsync("new", Avro("int"));
+        using (var first = Sync())
+        {
+            await first.RunAsync(SchemaWork.Import, default);
+            await SendAsync(_source, "PUT config/old", new { alias = "new" });
+            await first.RunAsync(SchemaWork.Import, default);
+        }
+        Assert.Contains("alias", await SendAsync(_target, "GET config/old"));
+        using var sync = Sync();
+
+        Assert.Empty((await sync.RunAsync(SchemaWork.Import, default)).Collisions);
+    }
+
+    [Fact]
+    public async Task A_frozen_source_is_not_reported_as_a_mode_of_each_subject()
+    {
+        await _from.RegisterAsync("users", Avro("string"));
+        await SendAsync(_source, "PUT mode", new { mode = "READONLY_OVERRIDE" });
+        using var sync = Sync();
+
+        Assert.Empty((await sync.RunAsync(SchemaWork.Finish, default)).Differences);
+    }
+
+    private static object ConfigOfOwner(string owner) => new { overrideMetadata = new { properties = new { owner } } };
+
+    private SchemaSync Sync(AdminClient? cluster = null, bool hasService = true) =>
         new(new($"{_source.RegistryUrl}"), new($"{_target.RegistryUrl}"), idGap: 200_000, "move")
         {
-            Configs = new(cluster ?? _source.Admin),
+            Configs = hasService ? new(cluster ?? _source.Admin, () => "_schemas") : null,
         };
 }

@@ -84,8 +84,8 @@ internal static class CutoverCommands
             FinishDryRun(selected, selectsAll, isLast, isInexact);
             return;
         }
-        foreach (var problem in link.Reported.Where(difference => !difference.IsExpected))
-            Output.Warning(problem.ToString());
+        HashSet<string> warned = [];
+        WarnOnce(link, warned);
         var links = new LinkAdmin(admin);
         await links.RequestAsync(mirrors, MirrorTopic.PromotionRequest(isInexact), cancellation);
         HashSet<string> topics = [.. mirrors.Select(mirror => mirror.Topic.Name)];
@@ -100,17 +100,23 @@ internal static class CutoverCommands
             await WarnOfStoppedAsync(admin, parsed, topics);
             throw;
         }
-        // A link that has stopped no longer compares the clusters, so its later reports omit what stayed behind.
-        var promoted = await AwaitLastReportAsync(admin, parsed, topics, cancellation) with
-        {
-            Reported = [.. link.Reported.Where(difference => !difference.Prevents(selectsAll, isInexact))],
-        };
+        var last = await AwaitLastReportAsync(admin, parsed, topics, cancellation);
+        // Only the last report has the promotion's own comparison, but it omits some of what stayed behind.
+        var remaining = link.Reported.UnionBy(last.Reported, difference => difference.Description);
+        var promoted = last with { Reported = [.. remaining.Where(one => !one.Prevents(selectsAll, isInexact))] };
+        WarnOnce(promoted, warned);
         foreach (var note in (await links.AwaitImportAsync(link, cancellation)).ServiceNotes)
             await Console.Error.WriteLineAsync(Hosting.Printable.Line(note));
         // The other differences have been warnings.
         var lines = promoted.Reported.Where(one => one.IsExpected).Select(one => one.ToString())
             .Append($"promoted {Output.Count(topics.Count, "mirror topic")}");
         output.Done(string.Join('\n', lines), new { Action = "promoted", topics, promoted.Differences });
+    }
+
+    private static void WarnOnce(LinkStatus link, HashSet<string> warned)
+    {
+        foreach (var problem in link.Reported.Where(one => !one.IsExpected && warned.Add(one.Description)))
+            Output.Warning(problem.ToString());
     }
 
     // A real promotion waits instead, because the link checks again, and the operator can remove the cause meanwhile.
