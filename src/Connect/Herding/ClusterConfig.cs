@@ -22,9 +22,6 @@ internal sealed record ClusterConfig
     /// <summary>The latest restart requests with their offsets, oldest first.</summary>
     public ImmutableList<(long Offset, RestartRequest Request)> Restarts { get; private init; } = [];
 
-    /// <summary>The connectors that an import has left stopped, and whose state no request has changed since.</summary>
-    public ImmutableHashSet<string> Standbys { get; private init; } = [];
-
     /// <summary>Every connector and task that should be assigned to a worker.</summary>
     public IEnumerable<WorkItem> Items => Connectors.Values.SelectMany(connector => connector.TaskItems.Prepend(WorkItem.ConnectorOf(connector.Name)));
 
@@ -83,7 +80,7 @@ internal sealed record ClusterConfig
         if (NameAfter(ConfigRecords.ConnectorPrefix) is { } connector)
             return SetConnector(connector, json, offset);
         if (NameAfter(ConfigRecords.TargetStatePrefix) is { } targeted)
-            return MarkStandby(targeted, entry.Annotation == ConfigRecords.Imported).SetTarget(targeted, json, offset);
+            return SetTarget(targeted, json, offset);
         if (NameAfter(ConfigRecords.SignalPrefix)?.Split('-', 2) is [var id, var signalled])
             return SetSignal(signalled, id, entry.Value);
         if (json is not { } value)
@@ -108,9 +105,6 @@ internal sealed record ClusterConfig
         var created = new ConnectorEntry(name, PropertiesOf(value), offset) { Target = Targets.GetValueOrDefault(name) };
         return this with { Connectors = Connectors.Add(name, created), WorkChangedAt = offset };
     }
-
-    private ClusterConfig MarkStandby(string name, bool isStandby) =>
-        this with { Standbys = isStandby ? Standbys.Add(name) : Standbys.Remove(name) };
 
     private ClusterConfig SetTarget(string name, JsonElement? json, long offset)
     {

@@ -32,9 +32,6 @@ internal static class ConfigRecords
     /// <summary>Marks task configs that a Platform connector has generated.</summary>
     public const string NativeTasks = "native";
 
-    /// <summary>Marks a target state that an import from a link or a backup has set.</summary>
-    public const string Imported = "imported";
-
     public static StateEntry Connector(string name, Properties properties) => new(ConnectorPrefix + name, PropertiesValue(properties));
 
     public static StateEntry[] Deletion(string name) => [new(ConnectorPrefix + name, null), new(TargetStatePrefix + name, null)];

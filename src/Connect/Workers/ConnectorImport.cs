@@ -42,27 +42,14 @@ internal sealed class ConnectorImport(Worker worker)
 
     private static string ResumeAdvice(string connector) => $"Run 'platform connectors resume {connector}'";
 
-    private static StateEntry StandbyRecord(string connector) =>
-        ConfigRecords.Target(connector, TargetState.Stopped) with { Annotation = ConfigRecords.Imported };
-
-    private static string DescribeStop(
-        string connector, List<string> differentConfigs, List<string> keptTopics, bool isRestore)
+    private static string DescribeRewind(string connector, List<string> keptTopics, bool isRestore)
     {
-        List<string> sentences = [$"The connector {connector} is stopped."];
-        if (differentConfigs.Count > 0)
-            sentences.Add($"It has the copied offsets, but keeps its own values of {Words.Names(differentConfigs)}.");
-        if (keptTopics.Count > 0)
-        {
-            sentences.Add("It has the copied offsets, so it repeats records in topics that were not copied: "
-                + $"{Words.Names(keptTopics)}.");
-        }
-        if (keptTopics.Count > 0 && isRestore)
-        {
-            sentences.Add("If the backup has such a topic, and no other producer writes to it, you can avoid that: "
-                + "check it with 'platform backup list --topic', delete the topic, and restore it too.");
-        }
-        sentences.Add($"{ResumeAdvice(connector)} {(keptTopics.Count > 0 ? "to continue" : "once they are right")}.");
-        return string.Join(' ', sentences);
+        var remedy = isRestore
+            ? " If the backup has such a topic, and no other producer writes to it, you can avoid that: check it with "
+                + "'platform backup list --topic', delete the topic, and restore it too."
+            : "";
+        return $"The connector {connector} is stopped. It has the copied offsets, so it repeats records in topics that "
+            + $"were not copied: {Words.Names(keptTopics)}.{remedy} {ResumeAdvice(connector)} to continue.";
     }
 
     private static string? TextOf(ReadOnlyMemory<byte>? bytes) =>
@@ -125,27 +112,17 @@ internal sealed class ConnectorImport(Worker worker)
         }
     }
 
-    /// <summary>The topics that a connector has used in this cluster, and that were not copied.</summary>
-    private List<string> KeptTopicsOf(string connector, Handover handover) =>
-        [.. worker.Statuses.Current.TopicsOf(connector).Except(handover.Topics.Keys)];
-
     // If a source connector's records stay those of this cluster, other offsets would repeat or skip some.
-    private bool UsesOnlyKeptTopics(string connector, Handover handover) =>
-        worker.Statuses.Current.TopicsOf(connector) is { Count: > 0 } used && !used.Any(handover.Topics.ContainsKey);
-
-    /// <summary>Whether a connector with other configs is the copied one nevertheless.</summary>
-    private async Task<bool> IsCounterpartAsync(
-        ConnectorEntry existing, List<string> different, Handover handover, CancellationToken cancellation)
+    private bool NeedsOwnOffsets(ConnectorEntry existing, Handover handover)
     {
-        if (existing.Target != TargetState.Stopped || different.Contains(ConnectorKeys.Class.Name))
-            return false;
-        // It has moved away, and was changed in one of the clusters.
-        if (worker.Statuses.Current.TopicsOf(existing.Name).Count > 0)
-            return !UsesOnlyKeptTopics(existing.Name, handover);
-        // The list is also empty after a reset or without topic tracking. A standby has no offsets of its own.
-        return worker.Configs.Current.Standbys.Contains(existing.Name)
-            || (await worker.Offsets.ReadAsync(existing.Name, cancellation)).Count == 0;
+        var written = worker.Statuses.Current.TopicsOf(existing.Name);
+        return handover.Progress.Count == 0 || (written.Count > 0 && !written.Any(handover.Topics.ContainsKey));
     }
+
+    // A stopped source connector can have moved away and been changed, or be a standby with the configs of this site.
+    private bool MayNeedCopiedOffsets(ConnectorEntry existing, List<string> different, Handover handover) =>
+        existing.Target == TargetState.Stopped && !different.Contains(ConnectorKeys.Class.Name) && !IsSink(existing)
+        && !NeedsOwnOffsets(existing, handover);
 
     private async Task ReplayAsync(HandedCopy copy, Action<StateEntry, long> apply, CancellationToken cancellation)
     {
@@ -169,26 +146,51 @@ internal sealed class ConnectorImport(Worker worker)
         var existing = (await worker.ReadConfigAsync(cancellation)).Connectors.GetValueOrDefault(name);
         // A stopped connector with the same configs has moved away and now returns, or is from an interrupted import.
         var different = existing is null ? [] : DifferentConfigs(existing, connector);
-        if (different.Count > 0 && !await IsCounterpartAsync(existing!, different, handover, cancellation))
-            return $"The connector {name} was not moved, because this cluster has another one of that name.";
+        if (different.Count > 0 && !MayNeedCopiedOffsets(existing!, different, handover))
+        {
+            return $"The connector {name} was not moved, because this cluster has another one of that name. "
+                + $"They differ in {Words.Names(different)}.";
+        }
         if (existing is { Target: not TargetState.Stopped })
             return $"The connector {name} is not stopped in this cluster, so it keeps its own offsets.";
         if (existing is not null && OwnOffsetTopicOf(existing) is { } topic)
-            return $"The connector {name} keeps the offsets in its topic {topic}. Set them before you resume it.";
-        var isSink = IsSink(connector);
-        if (existing is not null && !isSink && (handover.Progress.Count == 0 || UsesOnlyKeptTopics(name, handover)))
+            return $"The connector {name} keeps the offsets in its topic {topic}. Check them before you resume it.";
+        var isExistingSource = existing is not null && !IsSink(connector);
+        if (isExistingSource && NeedsOwnOffsets(existing!, handover))
             return $"The connector {name} keeps its own offsets, because its offsets or its topics were not copied.";
         if (await OffsetsOfAsync(connector, stores, cancellation) is not { } offsets)
             return $"The connector {name} was not moved, because several offset topics of the source have that name.";
+        if (different.Count > 0)
+            return await DefineBesideAsync(connector, offsets, different, handover, cancellation);
 
         // One set of offsets covers all topics of a source connector. Its own would skip records in the copied ones.
-        var kept = existing is null || isSink ? [] : KeptTopicsOf(name, handover);
-        if (different.Count == 0 && kept.Count == 0)
+        var kept = worker.Statuses.Current.TopicsOf(name).Except(handover.Topics.Keys).ToList();
+        if (!isExistingSource || kept.Count == 0)
             return await DefineAsync(connector, offsets, handover, cancellation);
-        // Either cluster's configs can be the wanted ones.
         await ReplaceOffsetsAsync(name, offsets, cancellation);
-        await worker.WriteConfigAsync([StandbyRecord(name)], cancellation);
-        return DescribeStop(name, different, kept, isRestore: handover.Definitions.KeepsOffsets);
+        return DescribeRewind(name, kept, isRestore: handover.Definitions.KeepsOffsets);
+    }
+
+    // Any config can select other input, such as another database, and the copied offsets would skip its records.
+    // Only the operator knows, so both connectors keep their configs and their offsets.
+    private async Task<string> DefineBesideAsync(ConnectorEntry connector, Dictionary<OffsetMap, OffsetMap?> offsets,
+        List<string> different, Handover handover, CancellationToken cancellation)
+    {
+        var name = connector.Name;
+        var copy = $"{name}.{handover.Link}";
+        var kept = $"The connector {name} keeps its offsets, and its values of {Words.Names(different)}.";
+        // An earlier import can have left this name, but a connector that has run under it is this cluster's own.
+        if (worker.Configs.Current.Connectors.GetValueOrDefault(copy) is { } earlier
+            && (earlier.Target != TargetState.Stopped || worker.Statuses.Current.TopicsOf(copy).Count > 0))
+            return $"{kept} The copied one was not moved, because the name {copy} is in use too.";
+        var properties = new Dictionary<string, string>(connector.Properties) { [ConnectorKeys.Name.Name] = copy };
+        await ReplaceOffsetsAsync(copy, offsets, cancellation);
+        var target = ConfigRecords.Target(copy, TargetState.Stopped);
+        await worker.WriteConfigAsync([target, ConfigRecords.Connector(copy, properties)], cancellation);
+        return $"{kept} The stopped connector {copy} has the copied configs and offsets. If both read the same data, "
+            + $"{name} repeats or skips records unless you first run 'platform connectors offsets {copy} --json > "
+            + $"offsets.json', 'platform connectors reset-offsets {name}' and 'platform connectors reset-offsets "
+            + $"{name} --file offsets.json'. Then resume {name}, and delete {copy}.";
     }
 
     private async Task ReplaceOffsetsAsync(
@@ -214,7 +216,7 @@ internal sealed class ConnectorImport(Worker worker)
         var inputs = isSink ? await InputsOfAsync(connector, cancellation) : [];
         var otherTopics = inputs.Where(one => !handover.Topics.ContainsKey(one)).ToList();
         var starts = wasRunning && mayStart && !lacksOffsets && otherTopics.Count == 0;
-        var target = starts ? ConfigRecords.Target(name, TargetState.Started) : StandbyRecord(name);
+        var target = ConfigRecords.Target(name, starts ? TargetState.Started : TargetState.Stopped);
         await worker.WriteConfigAsync([target, ConfigRecords.Connector(name, connector.Properties)], cancellation);
 
         var repeats = "It can repeat the records after its last copied offsets.";
