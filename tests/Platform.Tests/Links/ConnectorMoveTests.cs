@@ -107,7 +107,7 @@ public sealed class ConnectorMoveTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_returning_connector_with_other_configs_keeps_them_and_gets_the_offsets_of_its_topic()
+    public async Task A_returning_connector_with_other_configs_keeps_them_and_can_take_the_offsets_of_its_topic()
     {
         await StartSourceAsync("numbers");
         var saved = await StopSourceAsync("numbers", copiedBefore: 0);
@@ -116,12 +116,15 @@ public sealed class ConnectorMoveTests : IAsyncLifetime
         var savedRecords = (await _first.ReadAsync("numbers")).Count;
         await _first.ConnectAsync("PATCH source/config", new Dictionary<string, string> { ["max.interval"] = "40" });
         await _first.ConnectAsync("PUT source/resume");
-        Assert.NotEqual(saved, await StopSourceAsync("numbers", savedRecords));
+        var latest = await StopSourceAsync("numbers", savedRecords);
+        Assert.NotEqual(saved, latest);
         await _first.Admin.DeleteTopicsAsync(["numbers"]).ThrowIfAnyFailed();
 
         var output = await _first.RunAsync($"backup restore {folder.Path}");
 
-        Assert.Contains("It has the copied offsets, but keeps its own values of max.interval.", output);
+        Assert.Contains("source keeps its offsets, and its values of max.interval.", output);
+        Assert.Equal(latest, $"{await _first.ConnectAsync("GET source/offsets")}");
+        await RunAdvisedCommandsAsync(_first, output);
         Assert.Equal(saved, $"{await _first.ConnectAsync("GET source/offsets")}");
         Assert.Equal("40", $"{(await _first.ConnectAsync("GET source/config"))!["max.interval"]}");
     }
@@ -184,7 +187,7 @@ public sealed class ConnectorMoveTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_standby_connector_with_other_configs_that_has_never_run_gets_the_copied_offsets()
+    public async Task A_standby_connector_with_other_configs_that_has_never_run_can_take_the_copied_offsets()
     {
         await using var second = await DevSite.StartAsync();
         var config = Generator("numbers");
@@ -196,35 +199,11 @@ public sealed class ConnectorMoveTests : IAsyncLifetime
 
         var output = await second.LinksAsync("promote move");
 
-        Assert.Contains("It has the copied offsets, but keeps its own values of max.interval.", output);
+        Assert.Contains("The stopped connector source.move has the copied configs and offsets.", output);
+        Assert.Equal("50", $"{(await second.ConnectAsync("GET source.move/config"))!["max.interval"]}");
+        Assert.Empty((await second.ConnectAsync("GET source/offsets"))!["offsets"]!.AsArray());
+        await RunAdvisedCommandsAsync(second, output);
         Assert.Equal(offsets, $"{await second.ConnectAsync("GET source/offsets")}");
-    }
-
-    [Fact]
-    public async Task A_standby_connector_from_an_earlier_import_gets_later_offsets_despite_other_configs()
-    {
-        await using var second = await DevSite.StartAsync();
-        await second.ConnectAsync("POST ", new { name = "own", config = Generator("own"), initial_state = "STOPPED" });
-        using var folder = new TemporaryDirectory();
-        await StartSourceAsync("numbers");
-        var earlier = await StopSourceAsync("numbers", copiedBefore: 0);
-        await RestoreInSecondAsync();
-        await second.Admin.DeleteTopicsAsync(["numbers"]).ThrowIfAnyFailed();
-        var records = (await _first.ReadAsync("numbers")).Count;
-        await _first.ConnectAsync("PATCH source/config", new Dictionary<string, string> { ["max.interval"] = "40" });
-        await _first.ConnectAsync("PUT source/resume");
-        var later = await StopSourceAsync("numbers", records);
-        Assert.NotEqual(earlier, later);
-
-        await RestoreInSecondAsync();
-
-        Assert.Equal(later, $"{await second.ConnectAsync("GET source/offsets")}");
-
-        async Task RestoreInSecondAsync()
-        {
-            await _first.RunAsync($"backup create {folder.Path}");
-            await second.RunAsync($"backup restore {folder.Path} --topic numbers --topic _connect-*");
-        }
     }
 
     [Fact]
@@ -239,8 +218,9 @@ public sealed class ConnectorMoveTests : IAsyncLifetime
         await StopSourceAsync("numbers", copiedBefore: 0);
         await LinkAsync(second);
 
-        Assert.Contains("this cluster has another one of that name", await second.LinksAsync("promote move"));
+        var output = await second.LinksAsync("promote move");
 
+        Assert.Contains("source keeps its offsets, and its values of kafka.topic.", output);
         Assert.Equal(own, $"{await second.ConnectAsync("GET source/offsets")}");
     }
 
@@ -260,11 +240,28 @@ public sealed class ConnectorMoveTests : IAsyncLifetime
         await StopSourceAsync("east.late", copiedBefore: 1);
         await _first.Admin.DeleteTopicsAsync(["east.early", "east.late", "numbers"]).ThrowIfAnyFailed();
 
-        await _first.RunAsync($"backup restore {folder.Path}");
+        await RunAdvisedCommandsAsync(_first, await _first.RunAsync($"backup restore {folder.Path}"));
 
         await _first.ConnectAsync("PUT source/resume");
         await second.ProduceAsync("late", ["3"]);
         await Eventually.AssertAsync(async () => Assert.Equal(["1", "2", "3"], await _first.ReadAsync("east.late")));
+    }
+
+    /// <summary>Runs the three commands with which an outcome moves the copied offsets.</summary>
+    private static async Task RunAdvisedCommandsAsync(DevSite site, string outcome)
+    {
+        using var folder = new TemporaryDirectory();
+        var file = Path.Combine(folder.Path, "offsets.json");
+        var commands = outcome.Split('\'').Where(part => part.StartsWith("platform connectors ")).ToList();
+        Assert.Equal(3, commands.Count);
+        foreach (var command in commands)
+        {
+            var parts = command["platform ".Length..].Replace("offsets.json", file).Split(" > ");
+            var result = await CliCluster.RunAsync($"{parts[0]} --connect {site.Process.Connect}");
+            Assert.True(result.ExitCode == 0, result.Errors);
+            if (parts is [_, var redirected])
+                await File.WriteAllTextAsync(redirected, result.Output);
+        }
     }
 
     private static Dictionary<string, string> Generator(string topic) => new()
