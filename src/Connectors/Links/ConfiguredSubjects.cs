@@ -45,7 +45,7 @@ internal sealed class ConfiguredSubjects(AdminClient source, Func<string> topicN
     {
         if (!skipsBackoff && Now < _nextAttempt)
             return;
-        const string Statement = "The configs of subjects without versions, such as aliases, are not copied";
+        const string Statement = "Aliases and the configs of contexts and of subjects without versions are not copied";
         var name = topicName();
         try
         {
@@ -56,7 +56,8 @@ internal sealed class ConfiguredSubjects(AdminClient source, Func<string> topicN
         }
         catch (KafkaException error) when (error.Code == ErrorCode.TopicAuthorizationFailed)
         {
-            Problem = Expected($"{Statement}. If the source has the topic {name}, allow Read on it.");
+            Problem = Expected($"{Statement}. If the source has the topic {name}, allow Read on it. The link retries "
+                + $"every {DeniedInterval.TotalMinutes} minutes, and in a promotion.");
             _nextAttempt = Now + DeniedInterval;
         }
         catch (KafkaException error)

@@ -20,9 +20,12 @@ internal sealed class Exclusions(LinkSettings settings, AdminClient source, Admi
     public async Task<List<Difference>> FindAsync(
         SourceTopics topics, AccessScope scope, CancellationToken cancellation)
     {
-        var copiesKeys = settings.Registries is not null && settings.Config.Get(ClusterLinkConnector.SyncsKeys);
+        bool IsCopiedByRegistry(TopicKind? kind) => settings.Registries is not null
+            && (kind == TopicKinds.Schemas
+                || (kind == TopicKinds.Keys && settings.Config.Get(ClusterLinkConnector.SyncsKeys)));
+
         Add(DifferenceKind.Topic, "These topics are not selected",
-            topics.Unselected.Where(topic => !copiesKeys || topics.KindOf(topic) != TopicKinds.Keys));
+            topics.Unselected.Where(topic => !IsCopiedByRegistry(topics.KindOf(topic))));
         await CheckAsync(DifferenceKind.Group, "groups", "Describe on the groups",
             () => CheckGroupsAsync(topics, cancellation));
         await CheckAsync(DifferenceKind.Acl, "ACLs", "Describe on the cluster",

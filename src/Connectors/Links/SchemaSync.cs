@@ -67,6 +67,8 @@ internal sealed class SchemaSync(
         init => _subjectConfigs = value is null ? null : new(_source, _target, value);
     }
 
+    private GlobalConfig GlobalConfig => field ??= new(_source, _target);
+
     /// <summary>Returns the comparison before the run. Its differences include the imports that have failed.</summary>
     /// <exception cref="RegistryException">A registry is unavailable, or denies the listing.</exception>
     public async Task<SchemaComparison> RunAsync(SchemaWork work, CancellationToken cancellation)
@@ -143,7 +145,7 @@ internal sealed class SchemaSync(
         if (_subjectConfigs is null)
             return;
         var hasOwnSubjects = existing.Keys.Except(wanted.Keys).Any(subject => !ServiceCatalog.IsReserved(subject));
-        if (await RegistryConfigs.CopyGlobalAsync(_source, _target, hasOwnSubjects, isDryRun, cancellation) is { } left)
+        if (await GlobalConfig.CopyAsync(hasOwnSubjects, isDryRun, cancellation) is { } left)
             result.AddDivergence(DifferenceKind.Schema, null, left);
         await _subjectConfigs.RunAsync(wanted.Keys, existing.Keys, result, comparesAll, isDryRun, cancellation);
     }

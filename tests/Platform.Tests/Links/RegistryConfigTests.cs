@@ -52,6 +52,20 @@ public sealed class RegistryConfigTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task Later_changes_of_the_global_config_are_copied()
+    {
+        await SendAsync(_source, "PUT config", new { compatibility = "FORWARD", compatibilityGroup = "major" });
+        using var sync = Sync();
+        await sync.RunAsync(SchemaWork.Import, default);
+        await SendAsync(_source, "DELETE config");
+        await SendAsync(_source, "PUT config", new { compatibility = "FULL" });
+
+        Assert.Empty((await sync.RunAsync(SchemaWork.Import, default)).Differences);
+
+        Assert.Equal(await SendAsync(_source, "GET config"), await SendAsync(_target, "GET config"));
+    }
+
+    [Fact]
     public async Task A_later_config_of_a_subject_is_copied_unless_the_target_has_changed_its_own()
     {
         const string Config = "config/users-value";
