@@ -3,134 +3,112 @@ using Platform.Connectors.Links;
 using Platform.Protocol;
 using Platform.Serialization.Registry;
 using Platform.Tests.Backups;
-using static Platform.Tests.Links.RegistryRequests;
 
 namespace Platform.Tests.Links;
 
 /// <summary>A link with the service registry copies all configs, and replaces none of the target's own.</summary>
 [Trait("Suite", "Slow")]
-public sealed class RegistryConfigTests : IAsyncLifetime
+public sealed class RegistryConfigTests : TwoRegistries
 {
-    private BackupCluster _source = null!;
-    private BackupCluster _target = null!;
-    private SchemaRegistryClient _from = null!;
-    private SchemaRegistryClient _to = null!;
-
-    public async Task InitializeAsync()
-    {
-        _source = await BackupCluster.StartAsync();
-        _target = await BackupCluster.StartAsync();
-        _from = await _source.StartRegistryAsync();
-        _to = await _target.StartRegistryAsync();
-    }
-
-    public async Task DisposeAsync()
-    {
-        _from.Dispose();
-        _to.Dispose();
-        await _source.DisposeAsync();
-        await _target.DisposeAsync();
-    }
-
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
     public async Task The_global_config_is_copied_unless_the_target_has_its_own(bool hasOwn)
     {
-        await SendAsync(_source, "PUT config", new { compatibility = "FULL", normalize = true });
-        await SendAsync(_source, "PUT config/users-value", new { compatibilityGroup = "major" });
-        await SendAsync(_source, "POST subjects/users-value/versions", new { schema = "\"string\"" });
+        await SendAsync(Source, "PUT config", new { compatibility = "FULL", normalize = true });
+        await SendAsync(Source, "PUT config/users-value", new { compatibilityGroup = "major" });
+        await SendAsync(Source, "POST subjects/users-value/versions", new { schema = "\"string\"" });
         if (hasOwn)
-            await SendAsync(_target, "PUT config", new { compatibility = "NONE" });
+            await SendAsync(Target, "PUT config", new { compatibility = "NONE" });
         using var sync = Sync();
 
         var result = await sync.RunAsync(SchemaWork.Import, default);
 
-        Assert.Equal(hasOwn, await SendAsync(_source, "GET config") != await SendAsync(_target, "GET config"));
+        Assert.Equal(hasOwn, await SendAsync(Source, "GET config") != await SendAsync(Target, "GET config"));
         Assert.Equal(hasOwn, result.Divergences.Exists(text => text.Contains("keeps its global config")));
-        Assert.Contains("major", await SendAsync(_target, "GET config/users-value"));
+        Assert.Contains("major", await SendAsync(Target, "GET config/users-value"));
     }
 
     [Fact]
     public async Task Later_changes_of_the_global_config_are_copied()
     {
-        await SendAsync(_source, "PUT config", new { compatibility = "FORWARD", compatibilityGroup = "major" });
+        await SendAsync(Source, "PUT config", new { compatibility = "FORWARD", compatibilityGroup = "major" });
         using var sync = Sync();
         await sync.RunAsync(SchemaWork.Import, default);
-        await SendAsync(_source, "DELETE config");
-        await SendAsync(_source, "PUT config", new { compatibility = "FULL" });
+        await SendAsync(Source, "DELETE config");
+        await SendAsync(Source, "PUT config", new { compatibility = "FULL" });
 
         Assert.Empty((await sync.RunAsync(SchemaWork.Import, default)).Differences);
 
-        Assert.Equal(await SendAsync(_source, "GET config"), await SendAsync(_target, "GET config"));
+        Assert.Equal(await SendAsync(Source, "GET config"), await SendAsync(Target, "GET config"));
     }
 
     [Fact]
     public async Task A_later_config_of_a_subject_is_copied_unless_the_target_has_changed_its_own()
     {
         const string Config = "config/users-value";
-        await SendAsync(_source, $"PUT {Config}", new { compatibility = "NONE", compatibilityGroup = "major" });
-        await _from.RegisterAsync("users-value", Avro("string"));
+        await SendAsync(Source, $"PUT {Config}", new { compatibility = "NONE", compatibilityGroup = "major" });
+        await From.RegisterAsync("users-value", Avro("string"));
         using var sync = Sync();
         await sync.RunAsync(SchemaWork.Import, default);
-        await SendAsync(_source, $"DELETE {Config}");
-        await SendAsync(_source, $"PUT {Config}", new { compatibility = "FULL" });
+        await SendAsync(Source, $"DELETE {Config}");
+        await SendAsync(Source, $"PUT {Config}", new { compatibility = "FULL" });
 
         Assert.Empty((await sync.RunAsync(SchemaWork.Import, default)).Differences);
-        Assert.Equal(await SendAsync(_source, $"GET {Config}"), await SendAsync(_target, $"GET {Config}"));
+        Assert.Equal(await SendAsync(Source, $"GET {Config}"), await SendAsync(Target, $"GET {Config}"));
 
-        await SendAsync(_target, $"PUT {Config}", new { compatibility = "FORWARD" });
-        await SendAsync(_source, "PUT mode/users-value", new { mode = "READONLY" });
+        await SendAsync(Target, $"PUT {Config}", new { compatibility = "FORWARD" });
+        await SendAsync(Source, "PUT mode/users-value", new { mode = "READONLY" });
 
         Assert.Collection((await sync.RunAsync(SchemaWork.Finish, default)).Divergences,
             config => Assert.Contains("users-value keeps another config in the target", config),
             mode => Assert.Contains("The mode READONLY of the subject users-value is not copied", mode));
-        Assert.Contains("FORWARD", await SendAsync(_target, $"GET {Config}"));
+        Assert.Contains("FORWARD", await SendAsync(Target, $"GET {Config}"));
 
-        await SendAsync(_target, $"PUT {Config}", new { compatibility = "FULL" });
-        await SendAsync(_target, "PUT mode/users-value", new { mode = "READONLY" });
+        await SendAsync(Target, $"PUT {Config}", new { compatibility = "FULL" });
+        await SendAsync(Target, "PUT mode/users-value", new { mode = "READONLY" });
         Assert.Empty((await sync.RunAsync(SchemaWork.Finish, default)).Differences);
     }
 
     [Fact]
     public async Task A_new_version_does_not_replace_a_config_that_the_target_has_changed()
     {
-        await SendAsync(_source, "PUT config/users", new { compatibility = "NONE" });
-        await _from.RegisterAsync("users", Avro("string"));
+        await SendAsync(Source, "PUT config/users", new { compatibility = "NONE" });
+        await From.RegisterAsync("users", Avro("string"));
         using var sync = Sync();
         await sync.RunAsync(SchemaWork.Import, default);
-        await SendAsync(_target, "PUT config/users", new { compatibility = "FORWARD" });
-        await _from.RegisterAsync("users", Avro("int"));
+        await SendAsync(Target, "PUT config/users", new { compatibility = "FORWARD" });
+        await From.RegisterAsync("users", Avro("int"));
 
         var result = await sync.RunAsync(SchemaWork.Import, default);
 
-        Assert.Equal([1, 2], await _to.ListVersionsAsync("users"));
-        Assert.Contains("FORWARD", await SendAsync(_target, "GET config/users"));
+        Assert.Equal([1, 2], await To.ListVersionsAsync("users"));
+        Assert.Contains("FORWARD", await SendAsync(Target, "GET config/users"));
         Assert.Contains("users keeps another config in the target", Assert.Single(result.Divergences));
     }
 
     [Fact]
     public async Task Aliases_and_the_configs_of_contexts_and_of_subjects_without_versions_are_copied()
     {
-        await _from.RegisterAsync("users", Avro("string"));
+        await From.RegisterAsync("users", Avro("string"));
         using var sync = Sync();
         await sync.RunAsync(SchemaWork.Import, default);
-        await SendAsync(_source, "PUT config/people", new { alias = "users" });
-        await SendAsync(_source, "PUT config/planned", new { compatibility = "FULL" });
-        await SendAsync(_source, "PUT config/:.staging:", new { compatibility = "NONE" });
+        await SendAsync(Source, "PUT config/people", new { alias = "users" });
+        await SendAsync(Source, "PUT config/planned", new { compatibility = "FULL" });
+        await SendAsync(Source, "PUT config/:.staging:", new { compatibility = "NONE" });
 
         Assert.Empty((await sync.RunAsync(SchemaWork.Import, default)).Differences);
 
         foreach (var route in (string[])["subjects/people/versions/1/schema", "config/planned", "config/:.staging:"])
-            Assert.Equal(await SendAsync(_source, $"GET {route}"), await SendAsync(_target, $"GET {route}"));
+            Assert.Equal(await SendAsync(Source, $"GET {route}"), await SendAsync(Target, $"GET {route}"));
 
-        await SendAsync(_source, "DELETE config/planned");
-        await SendAsync(_source, "DELETE config/people");
-        await _from.RegisterAsync("people", Avro("int"));
+        await SendAsync(Source, "DELETE config/planned");
+        await SendAsync(Source, "DELETE config/people");
+        await From.RegisterAsync("people", Avro("int"));
 
         Assert.Empty((await sync.RunAsync(SchemaWork.Finish, default)).Differences);
-        Assert.Contains("BACKWARD", await SendAsync(_target, "GET config/planned?defaultToGlobal=true"));
-        Assert.Contains("int", await SendAsync(_target, "GET subjects/people/versions/1"));
+        Assert.Contains("BACKWARD", await SendAsync(Target, "GET config/planned?defaultToGlobal=true"));
+        Assert.Contains("int", await SendAsync(Target, "GET subjects/people/versions/1"));
     }
 
     [Theory]
@@ -141,13 +119,13 @@ public sealed class RegistryConfigTests : IAsyncLifetime
     {
         using var sync = Sync();
         await sync.RunAsync(SchemaWork.Import, default);
-        await _to.RegisterAsync(own, Avro("string"));
-        await SendAsync(_source, $"PUT config/{name}", new { compatibility = "NONE" });
+        await To.RegisterAsync(own, Avro("string"));
+        await SendAsync(Source, $"PUT config/{name}", new { compatibility = "NONE" });
 
         var result = await sync.RunAsync(SchemaWork.Import, default);
 
         Assert.Contains(result.Divergences, text => text.StartsWith($"The config of {name} is not copied"));
-        Assert.Contains("BACKWARD", await SendAsync(_target, $"GET config/{own}?defaultToGlobal=true"));
+        Assert.Contains("BACKWARD", await SendAsync(Target, $"GET config/{own}?defaultToGlobal=true"));
     }
 
     [Theory]
@@ -155,18 +133,18 @@ public sealed class RegistryConfigTests : IAsyncLifetime
     [InlineData(false)]
     public async Task An_alias_in_the_target_blocks_the_promotion_of_that_subject_until_it_is_deleted(bool hasService)
     {
-        await _from.RegisterAsync("users", Avro("string"));
+        await From.RegisterAsync("users", Avro("string"));
         using var sync = Sync(hasService: hasService);
         await sync.RunAsync(SchemaWork.Import, default);
-        await SendAsync(_target, "PUT config/people", new { alias = "users" });
-        await _from.RegisterAsync("people", Avro("int"));
+        await SendAsync(Target, "PUT config/people", new { alias = "users" });
+        await From.RegisterAsync("people", Avro("int"));
 
         var conflict = Assert.Single((await sync.RunAsync(SchemaWork.Finish, default)).Conflicts);
 
         Assert.Contains("people is not copied: it is an alias of users in the target", conflict);
-        await SendAsync(_target, "DELETE config/people");
+        await SendAsync(Target, "DELETE config/people");
         Assert.Empty((await sync.RunAsync(SchemaWork.Finish, default)).Differences);
-        Assert.Contains("int", await SendAsync(_target, "GET subjects/people/versions/1"));
+        Assert.Contains("int", await SendAsync(Target, "GET subjects/people/versions/1"));
     }
 
     [Fact]
@@ -174,11 +152,11 @@ public sealed class RegistryConfigTests : IAsyncLifetime
     {
         await using var cluster = await BackupCluster.StartAsync(
             brokers: 1, "super.users=User:admin", "allow.everyone.if.no.acl.found=true");
-        await SendAsync(_source, "PUT config/planned", new { compatibility = "FULL" });
+        await SendAsync(Source, "PUT config/planned", new { compatibility = "FULL" });
         using var sync = Sync(cluster.Admin);
         var absent = Assert.Single((await sync.RunAsync(SchemaWork.Import, default)).Differences);
         await cluster.CreateTopicAsync("_schemas");
-        await cluster.SendAsync([.. (await _source.ReadAsync("_schemas"))
+        await cluster.SendAsync([.. (await Source.ReadAsync("_schemas"))
             .Select(record => BackupCluster.Record("_schemas", 0, record.Value, record.Key))]);
         var describe = new AclBinding(AclResourceType.Topic, "_schemas", AclPatternType.Literal,
             "User:ANONYMOUS", "*", AclOperation.Describe, AclPermission.Allow);
@@ -191,7 +169,7 @@ public sealed class RegistryConfigTests : IAsyncLifetime
         Assert.True(absent.IsExpected && denied.IsExpected);
         await cluster.Admin.CreateAclsAsync([describe with { Operation = AclOperation.Read }]);
         Assert.Empty((await sync.RunAsync(SchemaWork.Finish, default)).Differences);
-        Assert.Contains("FULL", await SendAsync(_target, "GET config/planned"));
+        Assert.Contains("FULL", await SendAsync(Target, "GET config/planned"));
     }
 
     [Theory]
@@ -199,15 +177,15 @@ public sealed class RegistryConfigTests : IAsyncLifetime
     [InlineData("config/users")]
     public async Task A_switch_that_is_off_is_copied(string path)
     {
-        await SendAsync(_source, "PUT config", new { normalize = true });
-        await SendAsync(_source, $"PUT {path}", new { validateNewSchemas = false, normalize = false });
-        await _from.RegisterAsync("users", Avro("string"));
+        await SendAsync(Source, "PUT config", new { normalize = true });
+        await SendAsync(Source, $"PUT {path}", new { validateNewSchemas = false, normalize = false });
+        await From.RegisterAsync("users", Avro("string"));
         using var sync = Sync();
 
         Assert.Empty((await sync.RunAsync(SchemaWork.Finish, default)).Differences);
 
         const string Route = "GET config/users?defaultToGlobal=true";
-        Assert.Equal(await SendAsync(_source, Route), await SendAsync(_target, Route));
+        Assert.Equal(await SendAsync(Source, Route), await SendAsync(Target, Route));
     }
 
     [Theory]
@@ -215,10 +193,10 @@ public sealed class RegistryConfigTests : IAsyncLifetime
     [InlineData("config/planned", "planned keeps another config in the target")]
     public async Task A_config_that_was_deleted_between_two_tasks_is_reported(string path, string report)
     {
-        await SendAsync(_source, $"PUT {path}", ConfigOfOwner("old"));
+        await SendAsync(Source, $"PUT {path}", ConfigOfOwner("old"));
         using (var first = Sync())
             await first.RunAsync(SchemaWork.Import, default);
-        await SendAsync(_source, $"DELETE {path}");
+        await SendAsync(Source, $"DELETE {path}");
         using var sync = Sync();
 
         Assert.Contains(report, Assert.Single((await sync.RunAsync(SchemaWork.Finish, default)).Divergences));
@@ -227,48 +205,48 @@ public sealed class RegistryConfigTests : IAsyncLifetime
     [Fact]
     public async Task An_imported_version_gets_nothing_from_the_outdated_config_of_the_target()
     {
-        await SendAsync(_source, "PUT config/users", ConfigOfOwner("old"));
-        await _from.RegisterAsync("users", Avro("int"));
+        await SendAsync(Source, "PUT config/users", ConfigOfOwner("old"));
+        await From.RegisterAsync("users", Avro("int"));
         using var sync = Sync();
         await sync.RunAsync(SchemaWork.Import, default);
-        await SendAsync(_source, "PUT config/users", ConfigOfOwner("new"));
-        await _from.RegisterAsync("users", Avro("long"));
+        await SendAsync(Source, "PUT config/users", ConfigOfOwner("new"));
+        await From.RegisterAsync("users", Avro("long"));
 
         await sync.RunAsync(SchemaWork.Import, default);
 
-        Assert.Contains("""{"owner":"new"}""", await SendAsync(_target, "GET subjects/users/versions/2"));
+        Assert.Contains("""{"owner":"new"}""", await SendAsync(Target, "GET subjects/users/versions/2"));
     }
 
     [Fact]
     public async Task A_rejected_config_leaves_the_earlier_one_in_effect()
     {
-        await SendAsync(_source, "PUT config/users", ConfigOfOwner("old"));
-        await SendAsync(_source, "PUT config/users", new { compatibility = "FULL" });
-        await SendAsync(_target, "PUT config", new { compatibility = "FULL", compatibilityPolicy = "LOGICAL" });
+        await SendAsync(Source, "PUT config/users", ConfigOfOwner("old"));
+        await SendAsync(Source, "PUT config/users", new { compatibility = "FULL" });
+        await SendAsync(Target, "PUT config", new { compatibility = "FULL", compatibilityPolicy = "LOGICAL" });
         using var sync = Sync();
         await sync.RunAsync(SchemaWork.Import, default);
-        await SendAsync(_source, "PUT config/users", new { compatibility = "FORWARD" });
+        await SendAsync(Source, "PUT config/users", new { compatibility = "FORWARD" });
 
         var result = await sync.RunAsync(SchemaWork.Import, default);
 
         Assert.Contains(result.Divergences, text => text.StartsWith("The config of the subject users is not copied"));
-        Assert.Contains("""{"owner":"old"}""", await SendAsync(_target, "GET config/users"));
+        Assert.Contains("""{"owner":"old"}""", await SendAsync(Target, "GET config/users"));
     }
 
     [Fact]
-    public async Task A_copied_alias_is_no_id_collision_for_a_later_task()
+    public async Task A_copied_alias_is_not_an_id_collision_for_a_later_task()
     {
         const string Unsorted = """{"type":"record","name":"U","fields":[],"z":"1","a":"2"}""";
-        await SendAsync(_target, "PUT config", new { normalize = true });
-        await _from.RegisterAsync("old", new(Unsorted, "AVRO", []));
-        await _from.RegisterAsync("new", Avro("int"));
+        await SendAsync(Target, "PUT config", new { normalize = true });
+        await From.RegisterAsync("old", new(Unsorted, "AVRO", []));
+        await From.RegisterAsync("new", Avro("int"));
         using (var first = Sync())
         {
             await first.RunAsync(SchemaWork.Import, default);
-            await SendAsync(_source, "PUT config/old", new { alias = "new" });
+            await SendAsync(Source, "PUT config/old", new { alias = "new" });
             await first.RunAsync(SchemaWork.Import, default);
         }
-        Assert.Contains("alias", await SendAsync(_target, "GET config/old"));
+        Assert.Contains("alias", await SendAsync(Target, "GET config/old"));
         using var sync = Sync();
 
         Assert.Empty((await sync.RunAsync(SchemaWork.Import, default)).Collisions);
@@ -277,8 +255,8 @@ public sealed class RegistryConfigTests : IAsyncLifetime
     [Fact]
     public async Task A_frozen_source_is_not_reported_as_a_mode_of_each_subject()
     {
-        await _from.RegisterAsync("users", Avro("string"));
-        await SendAsync(_source, "PUT mode", new { mode = "READONLY_OVERRIDE" });
+        await From.RegisterAsync("users", Avro("string"));
+        await SendAsync(Source, "PUT mode", new { mode = "READONLY_OVERRIDE" });
         using var sync = Sync();
 
         Assert.Empty((await sync.RunAsync(SchemaWork.Finish, default)).Differences);
@@ -287,8 +265,8 @@ public sealed class RegistryConfigTests : IAsyncLifetime
     private static object ConfigOfOwner(string owner) => new { overrideMetadata = new { properties = new { owner } } };
 
     private SchemaSync Sync(AdminClient? cluster = null, bool hasService = true) =>
-        new(new($"{_source.RegistryUrl}"), new($"{_target.RegistryUrl}"), idGap: 200_000, "move")
+        new(new($"{Source.RegistryUrl}"), new($"{Target.RegistryUrl}"), idGap: 200_000, "move")
         {
-            Configs = hasService ? new(cluster ?? _source.Admin, () => "_schemas") : null,
+            Configs = hasService ? new(cluster ?? Source.Admin, () => "_schemas") : null,
         };
 }

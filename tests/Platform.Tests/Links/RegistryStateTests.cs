@@ -7,55 +7,33 @@ using Platform.Protocol;
 using Platform.Serialization.Registry;
 using Platform.Tests.Backups;
 using Platform.Tests.Cli;
-using static Platform.Tests.Links.RegistryRequests;
 
 namespace Platform.Tests.Links;
 
 /// <summary>The encryption keys follow the schemas, and a withdrawn version is reported.</summary>
 [Trait("Suite", "Slow")]
-public sealed class RegistryStateTests : IAsyncLifetime
+public sealed class RegistryStateTests : TwoRegistries
 {
     private const string Keks = "dek-registry/v1/keks";
     private const string Dek = $"{Keks}/pii/deks/users-value";
     private const string Switch = "encryption.key.sync.enable";
 
-    private BackupCluster _source = null!;
-    private BackupCluster _target = null!;
-    private SchemaRegistryClient _from = null!;
-    private SchemaRegistryClient _to = null!;
-
-    public async Task InitializeAsync()
-    {
-        _source = await BackupCluster.StartAsync();
-        _target = await BackupCluster.StartAsync();
-        _from = await _source.StartRegistryAsync();
-        _to = await _target.StartRegistryAsync();
-    }
-
-    public async Task DisposeAsync()
-    {
-        _from.Dispose();
-        _to.Dispose();
-        await _source.DisposeAsync();
-        await _target.DisposeAsync();
-    }
-
     [Fact]
     public async Task A_new_link_lets_the_target_decrypt_each_version_of_a_shared_key()
     {
-        await _source.CreateTopicAsync("users");
-        await CreateKeysAsync(_source);
-        var creation = new LinkCreation("move", _source.Servers) { SourceRegistry = $"{_source.RegistryUrl}" };
-        var config = creation.ToConfig(() => $"{_target.RegistryUrl}");
+        await Source.CreateTopicAsync("users");
+        await CreateKeysAsync(Source);
+        var creation = new LinkCreation("move", Source.Servers) { SourceRegistry = $"{Source.RegistryUrl}" };
+        var config = creation.ToConfig(() => $"{Target.RegistryUrl}");
         config.Remove(LinkCreation.SourceConfig);
         await using var link = new RunningLink(
-            "move", _source.Servers, _target.Client, [.. config.Select(one => $"{one.Key}={one.Value}")]);
+            "move", Source.Servers, Target.Client, [.. config.Select(one => $"{one.Key}={one.Value}")]);
         await Eventually.AssertAsync(() => AssertSameKeyAsync(Dek));
 
-        await SendAsync(_source, $"POST {Keks}/pii/deks", new { subject = "users-value", version = 2 });
-        await SendAsync(_source, $"POST {Keks}/pii/deks", new { subject = ":.eu:a/b", algorithm = "AES256_SIV" });
-        await Eventually.TrueAsync(() => _target.HasTopicAsync("users"));
-        await Eventually.AssertAsync(() => CliCluster.SucceedAsync($"links promote move -b {_target.Servers}"));
+        await SendAsync(Source, $"POST {Keks}/pii/deks", new { subject = "users-value", version = 2 });
+        await SendAsync(Source, $"POST {Keks}/pii/deks", new { subject = ":.eu:a/b", algorithm = "AES256_SIV" });
+        await Eventually.TrueAsync(() => Target.HasTopicAsync("users"));
+        await Eventually.AssertAsync(() => CliCluster.SucceedAsync($"links promote move -b {Target.Servers}"));
 
         await AssertSameKeyAsync($"{Dek}/versions/2");
         await AssertSameKeyAsync($"{Keks}/pii/deks/:.eu:a%2Fb?algorithm=AES256_SIV");
@@ -65,14 +43,14 @@ public sealed class RegistryStateTests : IAsyncLifetime
     public async Task An_exporter_of_the_source_is_a_difference_until_the_target_has_one_of_that_name()
     {
         const string Reported = "Schema exporters are not copied. After the switch, create these in the target: backup";
-        var describe = $"links describe move -b {_target.Servers}";
-        await CreateExporterAsync(_source, _target);
-        await using var link = new RunningLink("move", _source.Servers, _target.Client,
-            $"source.schema.registry.url={_source.RegistryUrl}", $"target.schema.registry.url={_target.RegistryUrl}");
+        var describe = $"links describe move -b {Target.Servers}";
+        await CreateExporterAsync(Source, Target);
+        await using var link = new RunningLink("move", Source.Servers, Target.Client,
+            $"source.schema.registry.url={Source.RegistryUrl}", $"target.schema.registry.url={Target.RegistryUrl}");
         await Eventually.AssertAsync(
             async () => Assert.Contains(Reported, (await CliCluster.RunAsync(describe)).Output));
 
-        await CreateExporterAsync(_target, _source);
+        await CreateExporterAsync(Target, Source);
 
         await Eventually.AssertAsync(
             async () => Assert.DoesNotContain(Reported, await CliCluster.SucceedAsync(describe)));
@@ -88,18 +66,18 @@ public sealed class RegistryStateTests : IAsyncLifetime
     [Fact]
     public async Task A_key_that_the_target_has_of_its_own_stays_until_the_operator_deletes_it()
     {
-        await CreateKeysAsync(_source);
-        await CreateKeysAsync(_target);
-        var own = await KeyOfAsync(_target, Dek);
+        await CreateKeysAsync(Source);
+        await CreateKeysAsync(Target);
+        var own = await KeyOfAsync(Target, Dek);
         using var sync = Sync("true");
 
         var conflict = Assert.Single((await sync.RunAsync(SchemaWork.Import, default)).Conflicts);
 
         Assert.Contains("data encryption key of the subject users-value (version 1, under pii)", conflict);
         Assert.Contains("delete it permanently", conflict);
-        Assert.Equal(own, await KeyOfAsync(_target, Dek));
-        await SendAsync(_target, $"DELETE {Dek}");
-        await SendAsync(_target, $"DELETE {Dek}?permanent=true");
+        Assert.Equal(own, await KeyOfAsync(Target, Dek));
+        await SendAsync(Target, $"DELETE {Dek}");
+        await SendAsync(Target, $"DELETE {Dek}?permanent=true");
         Assert.Empty((await sync.RunAsync(SchemaWork.Import, default)).Conflicts);
         await AssertSameKeyAsync(Dek);
     }
@@ -107,21 +85,21 @@ public sealed class RegistryStateTests : IAsyncLifetime
     [Fact]
     public async Task No_data_key_is_copied_under_another_key_encryption_key()
     {
-        await CreateKeysAsync(_source);
-        await SendAsync(_target, $"POST {Keks}", new { name = "pii", kmsType = "local-kms", kmsKeyId = "other" });
+        await CreateKeysAsync(Source);
+        await SendAsync(Target, $"POST {Keks}", new { name = "pii", kmsType = "local-kms", kmsKeyId = "other" });
         using var sync = Sync("true");
 
         var result = await sync.RunAsync(SchemaWork.Import, default);
 
         Assert.Contains("key encryption key pii: it has another key", Assert.Single(result.Conflicts));
-        Assert.Equal("[]", await SendAsync(_target, $"GET {Keks}/pii/deks"));
+        Assert.Equal("[]", await SendAsync(Target, $"GET {Keks}/pii/deks"));
     }
 
     [Fact]
     public async Task A_key_that_the_target_cannot_decrypt_is_reported_without_its_secret()
     {
-        await CreateKeysAsync(_source);
-        await CreateKekAsync(_target, secret: "another secret");
+        await CreateKeysAsync(Source);
+        await CreateKekAsync(Target, secret: "another secret");
         using var sync = Sync("true");
 
         foreach (var _ in Enumerable.Range(0, 2))
@@ -135,22 +113,22 @@ public sealed class RegistryStateTests : IAsyncLifetime
     [Fact]
     public async Task A_deleted_key_is_copied_as_deleted_and_a_later_deletion_is_not_copied()
     {
-        await CreateKeysAsync(_source);
-        await SendAsync(_source, $"DELETE {Dek}");
-        await SendAsync(_source, $"DELETE {Keks}/pii");
+        await CreateKeysAsync(Source);
+        await SendAsync(Source, $"DELETE {Dek}");
+        await SendAsync(Source, $"DELETE {Keks}/pii");
         using var sync = Sync("true");
         Assert.Empty((await sync.RunAsync(SchemaWork.Import, default)).Conflicts);
-        Assert.Equal("[]", await SendAsync(_target, $"GET {Keks}"));
+        Assert.Equal("[]", await SendAsync(Target, $"GET {Keks}"));
         await AssertSameKeyAsync($"{Dek}?deleted=true");
 
-        await SendAsync(_source, $"POST {Keks}/pii/undelete");
-        await SendAsync(_source, $"POST {Dek}/undelete");
+        await SendAsync(Source, $"POST {Keks}/pii/undelete");
+        await SendAsync(Source, $"POST {Dek}/undelete");
         await sync.RunAsync(SchemaWork.Import, default);
-        var key = await KeyOfAsync(_source, Dek);
-        await SendAsync(_source, $"DELETE {Dek}");
+        var key = await KeyOfAsync(Source, Dek);
+        await SendAsync(Source, $"DELETE {Dek}");
         await sync.RunAsync(SchemaWork.Import, default);
 
-        Assert.Equal(key, await KeyOfAsync(_target, Dek));
+        Assert.Equal(key, await KeyOfAsync(Target, Dek));
     }
 
     [Theory]
@@ -158,20 +136,20 @@ public sealed class RegistryStateTests : IAsyncLifetime
     [InlineData("false", 0)]
     public async Task An_existing_link_reports_uncopied_keys_until_the_config_is_set(string? value, int reports)
     {
-        await CreateKeysAsync(_source);
+        await CreateKeysAsync(Source);
         using var sync = Sync(value);
 
         var result = await sync.RunAsync(SchemaWork.Finish, default);
 
         Assert.Empty(result.Conflicts);
         Assert.Equal(reports, result.Divergences.Count(text => text.Contains(Switch, StringComparison.Ordinal)));
-        Assert.Equal("[]", await SendAsync(_target, $"GET {Keks}"));
+        Assert.Equal("[]", await SendAsync(Target, $"GET {Keks}"));
     }
 
     [Fact]
     public async Task Keys_that_the_source_cluster_does_not_have_are_a_conflict()
     {
-        await CreateKeysAsync(_source);
+        await CreateKeysAsync(Source);
         await using var other = await BackupCluster.StartAsync();
         using var sync = Sync("true", other.Admin);
 
@@ -184,11 +162,11 @@ public sealed class RegistryStateTests : IAsyncLifetime
     [Fact]
     public async Task Keys_are_copied_only_with_read_access_to_their_topic()
     {
-        await CreateKeysAsync(_source);
+        await CreateKeysAsync(Source);
         await using var cluster = await BackupCluster.StartAsync(
             brokers: 1, "super.users=User:admin", "allow.everyone.if.no.acl.found=true");
         await cluster.CreateTopicAsync("_dek_registry_keys");
-        await cluster.SendAsync([.. (await _source.ReadAsync("_dek_registry_keys"))
+        await cluster.SendAsync([.. (await Source.ReadAsync("_dek_registry_keys"))
             .Select(record => BackupCluster.Record("_dek_registry_keys", 0, record.Value, record.Key))]);
         var describe = new AclBinding(AclResourceType.Topic, "_dek_registry_keys", AclPatternType.Literal,
             "User:ANONYMOUS", "*", AclOperation.Describe, AclPermission.Allow);
@@ -198,7 +176,7 @@ public sealed class RegistryStateTests : IAsyncLifetime
         var conflict = Assert.Single((await sync.RunAsync(SchemaWork.Import, default)).Conflicts);
 
         Assert.Matches("encryption keys are not copied.*_dek_registry_keys", conflict);
-        Assert.Equal("[]", await SendAsync(_target, $"GET {Keks}"));
+        Assert.Equal("[]", await SendAsync(Target, $"GET {Keks}"));
         await cluster.Admin.CreateAclsAsync([describe with { Operation = AclOperation.Read }]);
         Assert.Empty((await sync.RunAsync(SchemaWork.Import, default)).Conflicts);
         await AssertSameKeyAsync(Dek);
@@ -210,23 +188,23 @@ public sealed class RegistryStateTests : IAsyncLifetime
     public async Task A_withdrawn_version_is_reported_until_it_is_deleted_in_the_target(bool isPermanent)
     {
         const string version = "subjects/orders-value/versions/2";
-        await _from.RegisterAsync("orders-value", Avro("int"));
-        await _from.RegisterAsync("orders-value", Avro("long"));
-        await _from.RegisterAsync("moved-value", Avro("int"));
+        await From.RegisterAsync("orders-value", Avro("int"));
+        await From.RegisterAsync("orders-value", Avro("long"));
+        await From.RegisterAsync("moved-value", Avro("int"));
         using var sync = Sync("true");
         await sync.RunAsync(SchemaWork.Import, default);
         // The link does not report a version that the target has added.
-        await _to.RegisterAsync("moved-value", Avro("double"));
-        await SendAsync(_source, $"DELETE {version}");
+        await To.RegisterAsync("moved-value", Avro("double"));
+        await SendAsync(Source, $"DELETE {version}");
         if (isPermanent)
-            await SendAsync(_source, $"DELETE {version}?permanent=true");
+            await SendAsync(Source, $"DELETE {version}?permanent=true");
 
         var report = Assert.Single((await sync.RunAsync(SchemaWork.Import, default)).Divergences);
 
         Assert.StartsWith("Version 2 of the subject orders-value is the latest in the target", report);
-        await SendAsync(_target, $"DELETE {version}");
+        await SendAsync(Target, $"DELETE {version}");
         Assert.Empty((await sync.RunAsync(SchemaWork.Import, default)).Divergences);
-        Assert.Equal([1], await _to.ListVersionsAsync("orders-value"));
+        Assert.Equal([1], await To.ListVersionsAsync("orders-value"));
     }
 
     private static async Task CreateKeysAsync(BackupCluster cluster)
@@ -243,11 +221,11 @@ public sealed class RegistryStateTests : IAsyncLifetime
         JsonElement.Parse(await SendAsync(cluster, $"GET {path}")).GetProperty("keyMaterial").GetString();
 
     private async Task AssertSameKeyAsync(string path) =>
-        Assert.Equal(await KeyOfAsync(_source, path), await KeyOfAsync(_target, path));
+        Assert.Equal(await KeyOfAsync(Source, path), await KeyOfAsync(Target, path));
 
     private SchemaSync Sync(string? isEnabled, AdminClient? cluster = null) =>
-        new(new($"{_source.RegistryUrl}"), new($"{_target.RegistryUrl}"), idGap: 200_000, "move")
+        new(new($"{Source.RegistryUrl}"), new($"{Target.RegistryUrl}"), idGap: 200_000, "move")
         {
-            Keys = new KeySync(isEnabled is null ? new Config() : new((Switch, isEnabled)), cluster ?? _source.Admin),
+            Keys = new KeySync(isEnabled is null ? new Config() : new((Switch, isEnabled)), cluster ?? Source.Admin),
         };
 }
