@@ -21,7 +21,7 @@ internal sealed class Exclusions(LinkSettings settings, AdminClient source, Admi
         SourceTopics topics, AccessScope scope, CancellationToken cancellation)
     {
         bool IsCopiedByRegistry(TopicKind? kind) => settings.Registries is not null
-            && (kind == TopicKinds.Schemas
+            && ((kind == TopicKinds.Schemas && settings.CopiesRegistryConfigs)
                 || (kind == TopicKinds.Keys && settings.Config.Get(ClusterLinkConnector.SyncsKeys)));
 
         Add(DifferenceKind.Topic, "These topics are not selected",

@@ -39,7 +39,7 @@ internal sealed class KeySync(Config config, AdminClient cluster)
             if (names.Count == 0)
                 return;
             if (isEnabled)
-                await CopyAsync(names, target, result, isDryRun, cancellation);
+                await CopyAsync(names, source, target, result, isDryRun, cancellation);
             else
                 result.AddDivergence(Kind, null, $"The encryption keys are not copied. Set {Switch} to true or false.");
         }
@@ -61,7 +61,7 @@ internal sealed class KeySync(Config config, AdminClient cluster)
             : [];
 
     private async Task CopyAsync(
-        HashSet<string> names, LinkedRegistry target, SchemaComparison result, bool isDryRun,
+        HashSet<string> names, LinkedRegistry source, LinkedRegistry target, SchemaComparison result, bool isDryRun,
         CancellationToken cancellation)
     {
         var keys = (await _keys.ReadAsync(cancellation)).FindAll(key => names.Contains(key.KekName));
@@ -77,6 +77,8 @@ internal sealed class KeySync(Config config, AdminClient cluster)
             // Another key encryption key cannot decrypt the data encryption keys.
             if (absent.Contains(key.KekName) || _copied.Contains(key.Json.ToJsonString()))
                 continue;
+            if (await IsHiddenByAliasAsync(key, source, target, result, cancellation))
+                continue;
             if (await CopyAsync(key, target, isDryRun, cancellation) is not { } cause)
             {
                 _copied.Add(key.Json.ToJsonString());
@@ -87,6 +89,21 @@ internal sealed class KeySync(Config config, AdminClient cluster)
             if (key.IsKek)
                 absent.Add(key.KekName);
         }
+    }
+
+    // The target would store such a key under the alias. If the source has the same alias, no client gets the key.
+    private static async Task<bool> IsHiddenByAliasAsync(SourceKey key, LinkedRegistry source, LinkedRegistry target,
+        SchemaComparison result, CancellationToken cancellation)
+    {
+        if (key.Subject is not { } subject
+            || await RegistryConfigs.KeyAliasOfAsync(target, subject, cancellation) is not { } alias)
+            return false;
+        if (alias != await RegistryConfigs.KeyAliasOfAsync(source, subject, cancellation))
+        {
+            result.AddConflict(Kind, key.KekName, $"The target cannot use the {key.Description}: its subject is an "
+                + $"alias of {alias} there. Delete that alias. {Alternative}");
+        }
+        return true;
     }
 
     /// <summary>Returns why the target cannot use the key, or null.</summary>

@@ -60,6 +60,7 @@ internal sealed class LinkTask(PluginContext context) : SourceTask
                 Configs = context.TaskId == 0 && settings.CopiesRegistryConfigs
                     ? new(_state.Source, () => _state.SourceTopics.SchemasTopic)
                     : null,
+                CopiesCompatibility = !settings.CopiesRegistryConfigs,
             };
         }
         var schemaLoop = _schemas is null ? null : new SchemaLoop(_state, _schemas);

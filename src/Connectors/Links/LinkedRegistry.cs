@@ -39,7 +39,7 @@ internal sealed class LinkedRegistry(SchemaRegistryOptions options) : IDisposabl
     /// <summary>Returns the version of a subject that the registry considers equal to a schema, or null.</summary>
     public async Task<SchemaVersion?> LookUpAsync(string subject, JsonObject schema, CancellationToken cancellation)
     {
-        var path = $"subjects/{Uri.EscapeDataString(subject)}?deleted=true";
+        var path = $"subjects/{Uri.EscapeDataString(subject)}?deleted=true&ignoreAlias=true";
         var body = Encoding.UTF8.GetBytes(schema.ToJsonString());
         var response = await _http.SendAsync(HttpMethod.Post, path, body, cancellation);
         if (response.Status is NotFound or Unprocessable)

@@ -19,7 +19,15 @@ internal static class RegistryConfigs
         LinkedRegistry registry, string subject, CancellationToken cancellation)
     {
         var config = await registry.SendAsync(HttpMethod.Get, PathOf(subject), null, cancellation);
-        return (string?)config?["alias"] is { Length: > 0 } alias ? alias : null;
+        return TextOf(config, "alias");
+    }
+
+    /// <summary>Returns the subject whose data encryption keys another one uses instead of its own, or null.</summary>
+    public static async Task<string?> KeyAliasOfAsync(
+        LinkedRegistry registry, string subject, CancellationToken cancellation)
+    {
+        var config = await registry.SendAsync(HttpMethod.Get, PathOf(subject), null, cancellation);
+        return TextOf(config, "aliasForDeks") ?? TextOf(config, "alias");
     }
 
     /// <summary>The path of the config of a subject or of a context.</summary>
@@ -52,4 +60,7 @@ internal static class RegistryConfigs
 
     public static IEnumerable<string> FieldsOf(params JsonNode?[] configs) =>
         configs.OfType<JsonObject>().SelectMany(config => config.Select(field => field.Key)).Distinct();
+
+    private static string? TextOf(JsonNode? config, string field) =>
+        (string?)config?[field] is { Length: > 0 } text ? text : null;
 }

@@ -67,6 +67,9 @@ internal sealed class SchemaSync(
         init => _subjectConfigs = value is null ? null : new(_source, _target, value);
     }
 
+    /// <summary>False if another task copies all configs. It would take a partial one for the target's own.</summary>
+    public bool CopiesCompatibility { get; init; } = true;
+
     private GlobalConfig GlobalConfig => field ??= new(_source, _target);
 
     /// <summary>Returns the comparison before the run. Its differences include the imports that have failed.</summary>
@@ -230,20 +233,10 @@ internal sealed class SchemaSync(
         if (_equivalent.Contains(pair))
             return true;
         var found = await _target.LookUpAsync(existing.Subject, wanted.With(SchemaFields), cancellation);
-        if (found?.Content != existing.Content && !await HasCopiedAliasAsync(wanted, existing, cancellation))
+        if (found?.Content != existing.Content)
             return false;
         _equivalent.Add(pair);
         return true;
-    }
-
-    // A lookup follows an alias. The link copies one only after it has found the subject's versions to be equal.
-    private async Task<bool> HasCopiedAliasAsync(
-        SchemaVersion wanted, SchemaVersion existing, CancellationToken cancellation)
-    {
-        if (wanted.Subject != existing.Subject || wanted.Number != existing.Number)
-            return false;
-        return await RegistryConfigs.AliasOfAsync(_target, existing.Subject, cancellation) is { } alias
-            && alias == await RegistryConfigs.AliasOfAsync(_source, wanted.Subject, cancellation);
     }
 
     /// <summary>
@@ -300,10 +293,10 @@ internal sealed class SchemaSync(
             if (!version.IsDisplaced && !live.Contains((subject.Key, version.Number)))
                 await _target.SendAsync(HttpMethod.Delete, $"{path}/{version.Number}", null, cancellation);
         }
-        if (_subjectConfigs is null)
-            await RegistryConfigs.CopyCompatibilityAsync(_source, _target, subject.Key, cancellation);
-        else
+        if (_subjectConfigs is not null)
             await _subjectConfigs.FollowAsync(subject.Key, cancellation);
+        else if (CopiesCompatibility)
+            await RegistryConfigs.CopyCompatibilityAsync(_source, _target, subject.Key, cancellation);
     }
 
     private async Task CleanUpAsync(CancellationToken cancellation)

@@ -21,6 +21,9 @@ internal sealed class SourceKey(JsonObject json)
 
     public string KekName => $"{Json[IsKek ? "name" : "kekName"]}";
 
+    /// <summary>Null for a key encryption key.</summary>
+    public string? Subject => IsKek ? null : $"{Json["subject"]}";
+
     public bool IsDeleted => IsSoftDeleted(Json);
 
     public string Description => IsKek

@@ -253,6 +253,35 @@ public sealed class RegistryConfigTests : TwoRegistries
     }
 
     [Fact]
+    public async Task The_same_alias_in_both_registries_does_not_hide_an_id_collision()
+    {
+        await From.RegisterAsync("old", Avro("string"));
+        await To.RegisterAsync("old", Avro("long"));
+        await SendAsync(Source, "PUT config/old", new { alias = "new" });
+        await SendAsync(Target, "PUT config/old", new { alias = "new" });
+        using var sync = Sync();
+
+        Assert.Contains("the id 1 has another schema", $"{(await sync.RunAsync(SchemaWork.Finish, default)).Blocker}");
+    }
+
+    [Fact]
+    public async Task A_subject_that_another_task_has_imported_gets_its_whole_config()
+    {
+        await SendAsync(Source, "PUT config/users", new { compatibility = "FULL", compatibilityGroup = "major" });
+        await From.RegisterAsync("users", Avro("string"));
+        using var first = Sync();
+        using var second = new SchemaSync(new($"{Source.RegistryUrl}"), new($"{Target.RegistryUrl}"), 200_000, "move")
+        {
+            CopiesCompatibility = false,
+        };
+        await second.RunAsync(SchemaWork.Finish, default);
+
+        Assert.Empty((await first.RunAsync(SchemaWork.Finish, default)).Differences);
+
+        Assert.Contains("major", await SendAsync(Target, "GET config/users"));
+    }
+
+    [Fact]
     public async Task A_frozen_source_is_not_reported_as_a_mode_of_each_subject()
     {
         await From.RegisterAsync("users", Avro("string"));

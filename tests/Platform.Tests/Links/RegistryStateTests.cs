@@ -159,6 +159,30 @@ public sealed class RegistryStateTests : TwoRegistries
         Assert.Contains($"set {Switch}=false", conflict);
     }
 
+    [Theory]
+    [InlineData("alias")]
+    [InlineData("aliasForDeks")]
+    public async Task The_key_of_a_subject_that_has_become_an_alias_does_not_reach_the_other_subject(string field)
+    {
+        var alias = new Dictionary<string, string> { [field] = "renamed" };
+        await CreateKeysAsync(Source);
+        await SendAsync(Source, $"POST {Keks}/pii/deks", new { subject = "renamed" });
+        await SendAsync(Source, "PUT config/users-value", alias);
+        await SendAsync(Target, "PUT config/users-value", alias);
+        using var sync = Sync("true");
+
+        Assert.Empty((await sync.RunAsync(SchemaWork.Finish, default)).Differences);
+        await AssertSameKeyAsync($"{Keks}/pii/deks/renamed");
+
+        await SendAsync(Source, "DELETE config/users-value");
+        var conflict = Assert.Single((await sync.RunAsync(SchemaWork.Import, default)).Conflicts);
+        Assert.Contains("its subject is an alias of renamed there. Delete that alias.", conflict);
+
+        await SendAsync(Target, "DELETE config/users-value");
+        Assert.Empty((await sync.RunAsync(SchemaWork.Import, default)).Differences);
+        await AssertSameKeyAsync(Dek);
+    }
+
     [Fact]
     public async Task Keys_are_copied_only_with_read_access_to_their_topic()
     {

@@ -34,9 +34,11 @@ internal static class SubjectEndpoints
             VisibilityRules.From(deleted, deletedOnly), SubjectFilter.From(subjectPrefix)), offset, limit));
 
     private static async Task<RegistryAnswer<SubjectSchemaResponse>> LookUpAsync(
-        HttpContext context, string subject, RegistryReader registry, SchemaAccess access, bool? normalize, string? format, bool? deleted)
+        HttpContext context, string subject, RegistryReader registry, SchemaAccess access, bool? normalize,
+        string? format, bool? deleted, bool? ignoreAlias)
     {
-        subject = registry.Resolve(PathSegment.Decode(subject));
+        subject = PathSegment.Decode(subject);
+        subject = ignoreAlias == true ? SubjectNames.Normalize(subject) : registry.Resolve(subject);
         var request = await access.ReadRequestAsync(context, subject);
         var schema = registry.Parse(subject, request, normalize == true, isNew: false);
         if (registry.Store.Versions(subject, VisibilityRules.From(deleted)).Count == 0)
