@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.Text.Json.Nodes;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Http;
@@ -39,6 +40,9 @@ internal static class CheckedApi
             var response = context.Response;
             using var body = new RecordingStream(response.Body);
             response.Body = body;
+            // topics.json changes with every registration, which a test can send as soon as it has this response.
+            var topicDocument = new Lazy<JsonNode?>(() => TopicDocumentOf(context));
+            response.OnStarting(() => Task.FromResult(topicDocument.Value));
             try
             {
                 await next(context);
@@ -49,20 +53,28 @@ internal static class CheckedApi
             {
                 // OpenAPI does not describe HEAD, OPTIONS or a request that its client abandoned.
                 if (context.Request.Method is not ("HEAD" or "OPTIONS") && response.StatusCode != StatusCodes.Status499ClientClosedRequest)
-                    Record(context, body.Text(isCompressed: response.Headers.ContentEncoding == "gzip"));
+                    Record(context, body.Text(response.Headers.ContentEncoding == "gzip"), topicDocument.Value);
             }
         }
 
-        private void Record(HttpContext context, string body)
+        /// <summary>Returns null unless the request is for the typed route of a topic.</summary>
+        private static JsonNode? TopicDocumentOf(HttpContext context)
+        {
+            var request = context.Request;
+            if (request.RouteValues["topicName"] is not string topic
+                || request.Path.Value!.Split(':')[0] != TypedRecordEndpoints.PathOf(topic))
+                return null;
+            var registry = context.RequestServices.GetRequiredService<RegistryReader>();
+            return new TopicDocument(registry, context.RequestServices.GetRequiredService<ApiOptions>()).Write([topic]);
+        }
+
+        private void Record(HttpContext context, string body, JsonNode? document)
         {
             var request = context.Request;
             var operationId = context.GetEndpoint()?.Metadata.GetMetadata<IEndpointNameMetadata>()?.EndpointName;
             OpenApiContract? contract = null;
-            if (request.RouteValues["topicName"] is string topic && request.Path.Value!.Split(':')[0] == TypedRecordEndpoints.PathOf(topic))
+            if (document is not null)
             {
-                // topics.json changes with every registration, so this takes the content that it has now.
-                var services = context.RequestServices;
-                var document = new TopicDocument(services.GetRequiredService<RegistryReader>(), services.GetRequiredService<ApiOptions>()).Write([topic]);
                 operationId = (string?)document["paths"]![request.Path.Value!]?[request.Method.ToLowerInvariant()]?["operationId"];
                 // The document has no topic without a schema.
                 if (operationId is null && context.Response.StatusCode < StatusCodes.Status400BadRequest)
