@@ -5,7 +5,7 @@ using Amazon.S3;
 
 namespace Platform.S3;
 
-/// <summary>Creates clients for Amazon S3 and compatible stores. They have no retries and no timeout.</summary>
+/// <summary>Creates clients for Amazon S3 and compatible stores. By default they never retry or time out.</summary>
 internal static class S3Client
 {
     /// <summary>Without an access key, this searches the credential chain, which may block.</summary>
@@ -14,13 +14,14 @@ internal static class S3Client
         string? accessKeyId = null, string? secretKey = null, string? sessionToken = null) =>
         Create(endpoint, region, isPathStyle, Credentials(accessKeyId, secretKey, sessionToken));
 
-    public static AmazonS3Client Create(Uri? endpoint, string? region, bool isPathStyle, AWSCredentials credentials)
+    public static AmazonS3Client Create(Uri? endpoint, string? region, bool isPathStyle, AWSCredentials credentials,
+        int staleConnectionRetries = 0)
     {
         var config = new AmazonS3Config
         {
             ForcePathStyle = isPathStyle,
             MaxErrorRetry = 0,
-            MaxStaleConnectionRetries = 0,
+            MaxStaleConnectionRetries = staleConnectionRetries,
             Timeout = Timeout.InfiniteTimeSpan,
             // Many compatible stores reject the CRC headers and trailers that the SDK adds by default.
             RequestChecksumCalculation = RequestChecksumCalculation.WHEN_REQUIRED,

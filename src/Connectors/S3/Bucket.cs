@@ -7,10 +7,13 @@ using Platform.S3;
 
 namespace Platform.Connectors.S3;
 
-/// <summary>The requests to one bucket. The worker does the retries.</summary>
+/// <summary>The requests to one bucket. The worker retries those that fail.</summary>
 internal sealed class Bucket : IDisposable
 {
     public static readonly TimeSpan RequestTimeout = TimeSpan.FromMinutes(4);
+
+    /// <summary>A store can close the connection after a rejected conditional PUT, without announcing that.</summary>
+    private const int StaleConnectionRetries = 1;
 
     private readonly AmazonS3Client _client;
     private readonly AssumedRole? _role;
@@ -31,7 +34,7 @@ internal sealed class Bucket : IDisposable
         var credentials = S3Client.Credentials(_config.Get(S3Keys.AccessKeyId), _config.Get(S3Keys.SecretKey));
         _role = AssumedRole.ArnOf(_config) is { } arn ? new AssumedRole(context, arn, credentials) : null;
         _client = S3Client.Create(_config.Get(S3Keys.Endpoint), _config.Get(S3Keys.Region),
-            _config.Get(S3Keys.PathStyle), _role ?? credentials);
+            _config.Get(S3Keys.PathStyle), _role ?? credentials, StaleConnectionRetries);
         _conditions = _config.IsSet(S3Keys.Endpoint) ? Conditions.Unknown : Conditions.Applied;
     }
 

@@ -133,6 +133,20 @@ public sealed partial class S3SinkTests
         Assert.DoesNotContain(store.Accepted, request => request.Method == "PUT");
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task An_upload_is_repeated_at_once_if_the_store_resets_its_connection(bool reachesStore)
+    {
+        await using var wire = new TroubledWire(s3.Server.Port) { Resets = true };
+        var sink = await StartAsync(("flush.size", "1"), ("store.url", wire.Endpoint.ToString()));
+        wire.BreakOnceAt("{\"id\":0,", reachesStore);
+
+        await DrainAsync(sink, Orders(0, 1));
+
+        await AssertEachOffsetOnceAsync(end: 1);
+    }
+
     [Fact]
     public async Task The_URL_of_an_upload_has_no_query()
     {

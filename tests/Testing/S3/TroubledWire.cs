@@ -33,6 +33,9 @@ public sealed class TroubledWire : IAsyncDisposable
     /// <summary>Sees what goes up before it is passed on.</summary>
     public Action<ReadOnlyMemory<byte>> OnUp { get; set; } = static _ => { };
 
+    /// <summary>Whether a connection that the test breaks ends with a TCP reset, rather than with a shutdown.</summary>
+    public bool Resets { get; init; }
+
     /// <summary>Lets everything pass.</summary>
     public static Task<bool> Pass(long bytes, CancellationToken cancellation) => Task.FromResult(true);
 
@@ -109,7 +112,14 @@ public sealed class TroubledWire : IAsyncDisposable
                 total += count;
                 onBytes(buffer.AsMemory(0, count));
                 if (!await mayPass(total, _stop.Token))
+                {
+                    if (Resets)
+                    {
+                        from.Client.Close(timeout: 0);
+                        to.Client.Close(timeout: 0);
+                    }
                     return;
+                }
                 await to.GetStream().WriteAsync(buffer.AsMemory(0, count), _stop.Token);
             }
         }
