@@ -21,6 +21,9 @@ internal sealed class ServiceSync(LinkState state) : IAsyncDisposable
     /// <summary>By standby topic, the source's end offsets that this task has copied up to.</summary>
     private readonly Dictionary<string, Dictionary<TopicPartition, long>> _copied = [];
 
+    /// <summary>By standby topic, the source's log start offset that this task has followed.</summary>
+    private readonly Dictionary<string, long> _followedStarts = [];
+
     private bool _hasHandedOver;
 
     private LinkSettings Settings => state.Settings;
@@ -152,7 +155,7 @@ internal sealed class ServiceSync(LinkState state) : IAsyncDisposable
         var first = new TopicPartition(source.Name, 0);
         var start = isQueues ? (await state.Source.OffsetsAsync([first], OffsetSpec.Earliest, cancellation))[first] : 0;
         var ends = await EndsAsync([source], cancellation);
-        if (IsCopied(standby, ends))
+        if (IsCopied(standby, ends) && start <= _followedStarts.GetValueOrDefault(standby.Name))
             return;
         // A proxy configures a group before it stores the queue, so this finds the groups of all copied queues.
         if (isQueues)
@@ -162,6 +165,7 @@ internal sealed class ServiceSync(LinkState state) : IAsyncDisposable
         if (isQueues)
             await ThrowIfStoppedAsync(cancellation);
         _copied[standby.Name] = ends;
+        _followedStarts[standby.Name] = start;
     }
 
     private async Task CopyProgressAsync(
