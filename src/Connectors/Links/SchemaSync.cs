@@ -44,7 +44,6 @@ internal sealed class SchemaSync(
     private readonly LinkedRegistry _keyTarget = new(targetOptions with { MaxRetries = 0 });
 
     private readonly SemaphoreSlim _turn = new(1);
-    private readonly SubjectConfigs? _subjectConfigs;
 
     /// <summary>Is part of each schema with which this link reserves ids.</summary>
     private readonly string _mark = Convert.ToHexString(SHA256.HashData(Encoding.UTF8.GetBytes(owner)), 0, MarkBytes);
@@ -62,15 +61,14 @@ internal sealed class SchemaSync(
     public KeySync? Keys { get; init; }
 
     /// <summary>If set, it copies all configs, rather than only the compatibility of subjects.</summary>
-    public ConfiguredSubjects? Configs
-    {
-        init => _subjectConfigs = value is null ? null : new(_source, _target, value);
-    }
+    public ConfiguredSubjects? Configs { get; init; }
 
     /// <summary>False if another task copies all configs. It would take a partial one for the target's own.</summary>
     public bool CopiesCompatibility { get; init; } = true;
 
     private GlobalConfig GlobalConfig => field ??= new(_source, _target);
+
+    private SubjectConfigs? SubjectConfigs => field ??= Configs is null ? null : new(_source, _target, Configs);
 
     /// <summary>Returns the comparison before the run. Its differences include the imports that have failed.</summary>
     /// <exception cref="RegistryException">A registry is unavailable, or denies the listing.</exception>
@@ -145,12 +143,12 @@ internal sealed class SchemaSync(
         var existing = await _target.ListLatestAsync(cancellation);
         var wanted = await _source.ListLatestAsync(cancellation);
         result.AddWithdrawn(wanted, existing);
-        if (_subjectConfigs is null)
+        if (SubjectConfigs is null)
             return;
         var hasOwnSubjects = existing.Keys.Except(wanted.Keys).Any(subject => !ServiceCatalog.IsReserved(subject));
         if (await GlobalConfig.CopyAsync(hasOwnSubjects, isDryRun, cancellation) is { } left)
             result.AddDivergence(DifferenceKind.Schema, null, left);
-        await _subjectConfigs.RunAsync(wanted.Keys, existing.Keys, result, comparesAll, isDryRun, cancellation);
+        await SubjectConfigs.RunAsync(wanted.Keys, existing.Keys, result, comparesAll, isDryRun, cancellation);
     }
 
     public void Dispose()
@@ -269,10 +267,10 @@ internal sealed class SchemaSync(
     private async Task RequireNoAliasAsync(string subject, CancellationToken cancellation)
     {
         var alias = await RegistryConfigs.AliasOfAsync(_target, subject, cancellation);
-        if (alias is not null && _subjectConfigs is not null)
+        if (alias is not null && SubjectConfigs is not null)
         {
             // The source may have deleted it.
-            await _subjectConfigs.FollowAsync(subject, cancellation);
+            await SubjectConfigs.FollowAsync(subject, cancellation);
             alias = await RegistryConfigs.AliasOfAsync(_target, subject, cancellation);
         }
         if (alias is not null)
@@ -293,8 +291,8 @@ internal sealed class SchemaSync(
             if (!version.IsDisplaced && !live.Contains((subject.Key, version.Number)))
                 await _target.SendAsync(HttpMethod.Delete, $"{path}/{version.Number}", null, cancellation);
         }
-        if (_subjectConfigs is not null)
-            await _subjectConfigs.FollowAsync(subject.Key, cancellation);
+        if (SubjectConfigs is not null)
+            await SubjectConfigs.FollowAsync(subject.Key, cancellation);
         else if (CopiesCompatibility)
             await RegistryConfigs.CopyCompatibilityAsync(_source, _target, subject.Key, cancellation);
     }
