@@ -54,16 +54,9 @@ internal sealed class DialogSweep(IPage page, IReadOnlyDictionary<string, Func<T
     public async Task VisitAsync(string path, string section)
     {
         await NavigateAsync(path);
-        var address = page.Url;
-        while (await ClickNextAsync(Actions, section) is { } label)
-        {
-            if (await page.Locator(Menu).CountAsync() > 0)
-                await VisitMenuAsync(label, section);
-            else
-                await CheckDialogAsync(label);
-            if (page.Url != address)
-                await NavigateAsync(path);
-        }
+        // After a failed sampling round, the server ignores clicks before the browser shows the buttons as disabled.
+        _clicked.ExceptWith(await ClickActionsAsync(path, section));
+        await ClickActionsAsync(path, section);
     }
 
     /// <summary>Checks the dialog of a button outside of the page's content.</summary>
@@ -80,6 +73,25 @@ internal sealed class DialogSweep(IPage page, IReadOnlyDictionary<string, Func<T
         await NavigateAsync(path);
         await page.Locator($".side-drawer {content}").First.WaitForAsync();
         await CheckAsync(path, ".side-drawer.mud-drawer--open");
+    }
+
+    /// <summary>Returns the actions that have neither opened anything nor left the page.</summary>
+    private async Task<List<string>> ClickActionsAsync(string path, string section)
+    {
+        var address = page.Url;
+        var withoutEffect = new List<string>();
+        while (await ClickNextAsync(Actions, section) is { } label)
+        {
+            if (await page.Locator(Dialog).CountAsync() > 0)
+                await CheckDialogAsync(label);
+            else if (await page.Locator(Menu).CountAsync() > 0)
+                await VisitMenuAsync(label, section);
+            else if (page.Url == address)
+                withoutEffect.Add($"{section} {label}");
+            if (page.Url != address)
+                await NavigateAsync(path);
+        }
+        return withoutEffect;
     }
 
     private async Task VisitMenuAsync(string label, string section)
