@@ -40,7 +40,8 @@ internal sealed class ConnectorImport(Worker worker)
         [.. left.Properties.Except(right.Properties).Concat(right.Properties.Except(left.Properties))
             .Select(static config => config.Key).Distinct().Order(StringComparer.Ordinal)];
 
-    private static string ResumeAdvice(string connector) => $"Run 'platform connectors resume {connector}'";
+    private static string ResumeAdvice(string connector) =>
+        $"Run 'platform connectors resume {ShellWord.Quote(connector)}'";
 
     private static string DescribeRewind(string connector, List<string> keptTopics, bool isRestore)
     {
@@ -177,21 +178,34 @@ internal sealed class ConnectorImport(Worker worker)
         List<string> different, Handover handover, CancellationToken cancellation)
     {
         var name = connector.Name;
-        var copy = $"{name}.{handover.Link}";
-        var kept = $"The connector {name} keeps its offsets, and its values of {Words.Names(different)}.";
-        // An earlier import can have left this name, but a connector that has run under it is this cluster's own.
-        if (worker.Configs.Current.Connectors.GetValueOrDefault(copy) is { } earlier
-            && (earlier.Target != TargetState.Stopped || worker.Statuses.Current.TopicsOf(copy).Count > 0))
-            return $"{kept} The copied one was not moved, because the name {copy} is in use too.";
+        var copy = FreeNameFor(connector, handover.Link);
         var properties = new Dictionary<string, string>(connector.Properties) { [ConnectorKeys.Name.Name] = copy };
         await ReplaceOffsetsAsync(copy, offsets, cancellation);
         var target = ConfigRecords.Target(copy, TargetState.Stopped);
         await worker.WriteConfigAsync([target, ConfigRecords.Connector(copy, properties)], cancellation);
-        return $"{kept} The stopped connector {copy} has the copied configs and offsets. If both read the same data, "
-            + $"{name} repeats or skips records unless you first run 'platform connectors offsets {copy} --json > "
-            + $"offsets.json', 'platform connectors reset-offsets {name}' and 'platform connectors reset-offsets "
-            + $"{name} --file offsets.json'. Then resume {name}, and delete {copy}.";
+        var reset = $"platform connectors reset-offsets {ShellWord.Quote(name)}";
+        return $"The connector {name} keeps its offsets, and its values of {Words.Names(different)}. The stopped "
+            + $"connector {copy} has the copied configs and offsets. If both read the same data, {name} repeats or "
+            + $"skips records unless you first run 'platform connectors offsets {ShellWord.Quote(copy)} --json > "
+            + $"offsets.json', '{reset}' and '{reset} --file offsets.json'. Then resume {name}, and delete {copy}.";
     }
+
+    private string FreeNameFor(ConnectorEntry connector, string link)
+    {
+        var first = $"{connector.Name}.{link}";
+        for (var number = 1; ; number++)
+        {
+            var name = number == 1 ? first : $"{first}.{number}";
+            var existing = worker.Configs.Current.Connectors.GetValueOrDefault(name);
+            if (existing is null || IsEarlierCopy(existing, connector))
+                return name;
+        }
+    }
+
+    // A connector that has run, or that has other configs, is this cluster's own.
+    private bool IsEarlierCopy(ConnectorEntry existing, ConnectorEntry original) =>
+        existing.Target == TargetState.Stopped && worker.Statuses.Current.TopicsOf(existing.Name).Count == 0
+        && DifferentConfigs(existing, original).TrueForAll(static config => config == ConnectorKeys.Name.Name);
 
     private async Task ReplaceOffsetsAsync(
         string connector, Dictionary<OffsetMap, OffsetMap?> offsets, CancellationToken cancellation)

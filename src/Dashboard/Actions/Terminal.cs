@@ -25,11 +25,6 @@ internal static class Terminal
     public static bool ProxyNeedsCa(DashboardOptions options) => options.Security?.Tls?.Trusted is { Count: > 0 }
         && RestProxyOf(options)?.StartsWith("https:", StringComparison.Ordinal) == true;
 
-    /// <summary>A word as shells take it, whatever is in it.</summary>
-    public static string Quote(string word) =>
-        word.Length > 0 && word.All(letter => char.IsAsciiLetterOrDigit(letter) || "._-:/=,@".Contains(letter, StringComparison.Ordinal))
-            ? word : $"'{word.Replace("'", "'\\''", StringComparison.Ordinal)}'";
-
     /// <summary>Marks a name that a user chose, so that the command does not take a name such as <c>--help</c> for an option.</summary>
     public static Word Name(string name) => new(name, IsName: true);
 
@@ -41,15 +36,15 @@ internal static class Terminal
         foreach (var word in words)
         {
             if (!word.IsName || !word.Text.StartsWith('-'))
-                quoted.Add(Quote(word.Text));
+                quoted.Add(ShellWord.Quote(word.Text));
             else if (quoted[^1].StartsWith("--", StringComparison.Ordinal))
-                quoted[^1] += "=" + Quote(word.Text);
+                quoted[^1] += "=" + ShellWord.Quote(word.Text);
             else
-                afterOptions.Add(Quote(word.Text));
+                afterOptions.Add(ShellWord.Quote(word.Text));
         }
-        quoted.AddRange(["--bootstrap-server", Quote(ServersOf(options))]);
+        quoted.AddRange(["--bootstrap-server", ShellWord.Quote(ServersOf(options))]);
         if (options.Security is not null)
-            quoted.AddRange(["--command-config", Quote(options.Terminal.CommandConfig)]);
+            quoted.AddRange(["--command-config", ShellWord.Quote(options.Terminal.CommandConfig)]);
         if (afterOptions.Count > 0)
             quoted.AddRange(["--", .. afterOptions]);
         return string.Join(' ', quoted);
@@ -60,13 +55,14 @@ internal static class Terminal
     {
         var address = new Uri((RestProxyOf(options) ?? DefaultRestProxy) + path);
         var verb = method == (body.Length == 0 ? "GET" : "POST") ? "" : $" -X {method}";
-        var data = body.Length == 0 ? "" : $" -H 'Content-Type: application/json' -d {Quote(body)}";
+        var data = body.Length == 0 ? "" : $" -H 'Content-Type: application/json' -d {ShellWord.Quote(body)}";
         var ca = ProxyNeedsCa(options) ? $" --cacert {CaFile}" : "";
-        return $"curl{ca}{Login(options)}{verb}{data} {Quote(address.AbsoluteUri)}";
+        return $"curl{ca}{Login(options)}{verb}{data} {ShellWord.Quote(address.AbsoluteUri)}";
     }
 
     /// <summary>What makes curl ask for the password, where the HTTP APIs want one.</summary>
-    public static string Login(DashboardOptions options) => options.Terminal.HttpUser is { } user ? $" -u {Quote(user)}" : "";
+    public static string Login(DashboardOptions options) =>
+        options.Terminal.HttpUser is { } user ? $" -u {ShellWord.Quote(user)}" : "";
 
     /// <summary>The bootstrap servers for a user's own clients.</summary>
     public static string ServersOf(DashboardOptions options) => options.Terminal.Brokers ?? options.BootstrapServers;

@@ -5,8 +5,8 @@ using Platform.Client;
 using Platform.Client.Network;
 using Platform.Commands.Profiles;
 using Platform.Connect.Rest;
-using Platform.Dashboard.Actions;
 using Platform.Hosting;
+using Platform.Operations;
 using Platform.Serialization.Registry;
 using Platform.Sql.Remote;
 
@@ -118,7 +118,8 @@ internal sealed class Connection
 
     /// <summary>The options on the command line that select the cluster, quoted for a shell.</summary>
     public static IEnumerable<string> GivenOptions(ParseResult parsed) => ((Option[])[BootstrapServer, CommandConfig, Profile])
-        .Where(option => parsed.Has(option)).Select(option => $"{option.Name} {Terminal.Quote(parsed.GetResult(option)!.Tokens[0].Value)}");
+        .Where(option => parsed.Has(option))
+        .Select(option => $"{option.Name} {ShellWord.Quote(parsed.GetResult(option)!.Tokens[0].Value)}");
 
     /// <summary>The options of a Kafka client. A timeout in the properties file overrides the command's.</summary>
     /// <exception cref="CommandException">The cluster's brokers are unknown.</exception>

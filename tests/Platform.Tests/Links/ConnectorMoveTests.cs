@@ -225,6 +225,27 @@ public sealed class ConnectorMoveTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_copied_connector_replaces_no_stopped_one_and_its_name_is_quoted_in_commands()
+    {
+        await using var second = await DevSite.StartAsync();
+        await CreateStoppedAsync(second, "my source", "own");
+        await CreateStoppedAsync(second, "my source.move", "spare");
+        await CreateStoppedAsync(_first, "my source", "numbers");
+        await StartSourceAsync("numbers");
+        await StopSourceAsync("numbers", copiedBefore: 0);
+        await LinkAsync(second);
+
+        var output = await second.LinksAsync("promote move");
+
+        Assert.Contains("platform connectors offsets 'my source.move.2' --json", output);
+        Assert.Equal("spare", $"{(await second.ConnectAsync("GET my%20source.move/config"))!["kafka.topic"]}");
+        Assert.Equal("numbers", $"{(await second.ConnectAsync("GET my%20source.move.2/config"))!["kafka.topic"]}");
+
+        static Task CreateStoppedAsync(DevSite site, string name, string topic) =>
+            site.ConnectAsync("POST ", new { name, config = Generator(topic), initial_state = "STOPPED" });
+    }
+
+    [Fact]
     public async Task A_changed_connector_skips_no_source_partition_that_got_its_first_offset_after_the_backup()
     {
         await using var second = await DevSite.StartAsync();

@@ -1,6 +1,7 @@
 using System.Text.RegularExpressions;
 using MySqlConnector;
 using Platform.Connectors.Databases;
+using Platform.Operations;
 
 namespace Platform.Connectors.ChangeCapture.MySql;
 
@@ -16,6 +17,8 @@ internal sealed partial class MySqlAccess(MySqlConnection connection, CaptureSet
     private const string AnyName = "*";
 
     private Config Config => settings.Config;
+
+    private string QuotedConnector => ShellWord.Quote(settings.Plugin.ConnectorName);
 
     /// <summary>Null unless the snapshot is known to have run with privileges that may hide something.</summary>
     public AddedNames? Added { get; private set; }
@@ -59,7 +62,8 @@ internal sealed partial class MySqlAccess(MySqlConnection connection, CaptureSet
             if (!await IsDeniedAsync(table, SqlCommands.Quote(column, '`'), cancellation))
                 continue;
             var problem = $"rows or columns of {table}, because the user may not read {column}. Grant SELECT, restart "
-                + $"the task, and run 'platform connectors snapshot {settings.Plugin.ConnectorName} -t {table}'.";
+                + $"the task, and run 'platform connectors snapshot {QuotedConnector} "
+                + $"-t {ShellWord.Quote(table.ToString())}'.";
             if (Added?.Contains(table, column) == false)
                 throw new ConnectException($"The snapshot has omitted {problem}");
             warning ??= $"Snapshots omit {problem}";
@@ -106,7 +110,7 @@ internal sealed partial class MySqlAccess(MySqlConnection connection, CaptureSet
             : "Snapshots omit the tables that the user may not read, and the user lacks SELECT on "
             + $"{string.Join(", ", denied)}. Name the tables in {CaptureKeys.IncludeTables.Name} without wildcards, "
             + $"or grant SELECT on each database and name those in {MySqlKeys.IncludeDatabases.Name}. Then restart "
-            + $"the task, and run 'platform connectors snapshot {settings.Plugin.ConnectorName}' for omitted tables.");
+            + $"the task, and run 'platform connectors snapshot {QuotedConnector}' for omitted tables.");
     }
 
     // Lists the databases in which tables are captured without their exact names. Null stands for any database.

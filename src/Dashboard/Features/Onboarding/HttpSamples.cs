@@ -13,18 +13,18 @@ internal static class HttpSamples
         {
             yield return new("Produce a record", $"""
                 {CurlOf(target)} \
-                  -H 'Content-Type: application/json' -d {Terminal.Quote(target.Value)} \
-                  {Terminal.Quote($"{topic}/values")}
+                  -H 'Content-Type: application/json' -d {ShellWord.Quote(target.Value)} \
+                  {ShellWord.Quote($"{topic}/values")}
                 """);
         }
         if (target.Application.Consumes)
-            yield return new("Read records", $"{CurlOf(target)} {Terminal.Quote($"{topic}/records")}");
+            yield return new("Read records", $"{CurlOf(target)} {ShellWord.Quote($"{topic}/records")}");
     }
 
     public static IEnumerable<CodeBlock> GeneratedClient(SampleTarget target)
     {
         yield return new("Generate the types", $"""
-            {CurlOf(target)} -O {Terminal.Quote($"{target.RestProxy}/openapi/http.json")}
+            {CurlOf(target)} -O {ShellWord.Quote($"{target.RestProxy}/openapi/http.json")}
             npm install openapi-fetch openapi-typescript tsx @types/node
             npx openapi-typescript http.json -o api.d.ts
             """);

@@ -45,8 +45,8 @@ internal sealed record SampleTarget(DashboardOptions Options, string Topic, Appl
         var lines = new List<string>();
         if (NeedsLogin)
         {
-            lines.Add($"export {IdVariable}={Terminal.Quote(Application.Key?.Key.Id ?? "YOUR_KEY_ID")}");
-            lines.Add($"export {SecretVariable}={Terminal.Quote(Application.Key?.Secret ?? "YOUR_SECRET")}");
+            lines.Add($"export {IdVariable}={ShellWord.Quote(Application.Key?.Key.Id ?? "YOUR_KEY_ID")}");
+            lines.Add($"export {SecretVariable}={ShellWord.Quote(Application.Key?.Secret ?? "YOUR_SECRET")}");
         }
         if (Ca is { } certificates)
             lines.Add($"cat > {CaFile} <<'END'\n{certificates}\nEND");

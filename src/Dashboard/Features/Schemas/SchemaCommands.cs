@@ -37,7 +37,7 @@ internal sealed class SchemaCommands(
     {
         var address = new UriBuilder(options.SchemaRegistry?.Invoke() ?? new Uri("http://localhost:8081")) { UserName = "", Password = "" }.Uri;
         var latest = $"{address.AbsoluteUri.TrimEnd('/')}/subjects/{Uri.EscapeDataString(subject)}/versions/latest";
-        return $"curl{Terminal.Login(options)} {Terminal.Quote(latest)}";
+        return $"curl{Terminal.Login(options)} {ShellWord.Quote(latest)}";
     }
 
     /// <summary>Changes a subject, or with an empty name what holds for all. Returns what went wrong, or null.</summary>

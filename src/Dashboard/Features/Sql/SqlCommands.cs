@@ -25,7 +25,8 @@ internal sealed class SqlCommands(
 
     /// <summary>The CLI command that shows a query.</summary>
     public string ExplainCommand(string queryId) =>
-        $"platform sql {Terminal.Quote(connection.Client.Url)} -e {Terminal.Quote($"EXPLAIN {Identifiers.Quote(queryId)};")}";
+        $"platform sql {ShellWord.Quote(connection.Client.Url)} "
+        + $"-e {ShellWord.Quote($"EXPLAIN {Identifiers.Quote(queryId)};")}";
 
     /// <summary>Pauses, resumes or terminates a query. Returns an error message, or null. After a change, the list of queries is current.</summary>
     public async Task<string?> ControlAsync(QueryAction action, string queryId)

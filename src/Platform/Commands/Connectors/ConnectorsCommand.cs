@@ -1,6 +1,7 @@
 using System.Text;
 using Platform.Connect.Herding;
 using Platform.Connect.Rest;
+using Platform.Operations;
 
 namespace Platform.Commands.Connectors;
 
@@ -69,7 +70,10 @@ internal static class ConnectorsCommand
         output.Rows(rows.ToList(), ("CONNECTOR", row => row.Connector), ("TYPE", row => row.Type), ("STATE", row => row.State),
             ("RUNNING TASKS", row => $"{row.RunningTasks}/{row.Tasks}"), ("CLASS", row => row.Class));
         foreach (var name in rows.Where(row => row.HasWarning && !output.IsJson).Select(row => row.Connector))
-            Output.Warning($"{name} reports a problem; 'platform connectors describe {name}' shows it");
+        {
+            Output.Warning(
+                $"{name} reports a problem; 'platform connectors describe {ShellWord.Quote(name)}' shows it");
+        }
     }
 
     private static async Task CreateAsync(ConnectClient connect, ParseResult parsed, Output output, CancellationToken cancellation)
@@ -175,7 +179,10 @@ internal static class ConnectorsCommand
             // The worker's message suggests a REST call.
             var connector = (await connect.ListAsync(cancellation)).GetValueOrDefault(name);
             if (connector?.Status?.Connector.State is "RUNNING" or "PAUSED" or "FAILED")
-                throw new CommandException($"the connector must be in the STOPPED state; run 'platform connectors stop {name}' first");
+            {
+                throw new CommandException("the connector must be in the STOPPED state; "
+                    + $"run 'platform connectors stop {ShellWord.Quote(name)}' first");
+            }
             throw;
         }
     }
