@@ -90,6 +90,8 @@ internal sealed class Sender
     // Returns when to look again.
     private long SendWhatIsReady(long now)
     {
+        // In this order, a pass that sees a flush also sees all partitions of that flush, and sends them together.
+        var hurry = _accumulator.Hurry;
         _accumulator.TakeNewlyBusy(_busy);
         if (_busy.Count == 0)
             return long.MaxValue;
@@ -98,7 +100,6 @@ internal sealed class Sender
         if (_cluster.MetadataCache.IsStale)
             _metadata.Request(now);
         var wakeAt = long.MaxValue;
-        var hurry = _accumulator.Hurry;
         _rotation++;
         for (var i = 0; i < _busy.Count; i++)
             wakeAt = Math.Min(wakeAt, Visit(_busy[(i + _rotation) % _busy.Count], now, hurry));
