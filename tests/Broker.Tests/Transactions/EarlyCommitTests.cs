@@ -16,12 +16,15 @@ public sealed class EarlyCommitTests
     {
         await using var cluster = await TestCluster.StartAsync(["broker,controller"]);
         await using var producer = await StartAsync(cluster);
-
+        // The connection can open between two partitions of the first transaction, which then takes two requests.
         await CommitAsync(producer, 0);
+        _wire.Pieces.Clear();
+
         await CommitAsync(producer, 1);
+        await CommitAsync(producer, 2);
 
         Assert.Equal([[ApiKey.Produce, ApiKey.EndTxn], [ApiKey.Produce, ApiKey.EndTxn]], _wire.Pieces);
-        Assert.Equal(["0", "0", "0", "1", "1", "1"], await ReadCommittedAsync(cluster));
+        Assert.Equal(["0", "0", "0", "1", "1", "1", "2", "2", "2"], await ReadCommittedAsync(cluster));
     }
 
     // How much arrives: nothing, the records alone, or everything but the answers.
