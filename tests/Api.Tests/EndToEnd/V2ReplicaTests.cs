@@ -166,8 +166,12 @@ public sealed class V2ReplicaTests(ClusterFixture cluster) : IClassFixture<Clust
 
         var successor = _running[^1].Services;
         var log = successor.GetRequiredService<InstanceLog>();
-        await log.RefreshAsync(default);
-        var state = await log.FindAsync(new InstanceKey("seized", "seized"), default);
+        // The owner saves its position after it has sent the response.
+        var state = await Eventually.MatchAsync(async () =>
+        {
+            await log.RefreshAsync(default);
+            return await log.FindAsync(new InstanceKey("seized", "seized"), default);
+        }, saved => saved?.Positions is [{ Offset: 1 }]);
         Assert.True(await successor.GetRequiredService<ConsumerInstances>().AdoptAsync(state!, successor.GetRequiredService<Caller>()));
 
         Assert.Equal([2], await ReadAsync(b, consumer));
