@@ -82,6 +82,7 @@ public sealed partial class ServiceMoveTests : IAsyncLifetime
         await UntilIdleAsync();
         await Eventually.AssertAsync(async () =>
             Assert.Equal(4, (await _second.Admin.ShareStartOffsetsAsync("work", default)).Single().Value.Offset));
+        await Eventually.EqualAsync(2, () => SinkOffsetAsync(_second));
         await _first.Process.KillAsync();
         _endpoint.Respond = _ => (200, "");
 
@@ -261,6 +262,9 @@ public sealed partial class ServiceMoveTests : IAsyncLifetime
         await Eventually.TrueAsync(async () => (await site.Admin.DescribeGroupAsync("connect-sink")).Members is []);
     }
 
+    private static async Task<long> SinkOffsetAsync(DevSite site) =>
+        (await site.Admin.ListGroupOffsetsAsync("connect-sink")).Values.Sum(committed => committed.Offset);
+
     // The messages are acknowledged, in flight, delayed, dead and new.
     private async Task StartQueueAsync()
     {
@@ -312,6 +316,7 @@ public sealed partial class ServiceMoveTests : IAsyncLifetime
         await Eventually.TrueAsync(() => _endpoint.Accepted.Count == 2);
         // A stop commits the offsets.
         await StopSinkAsync(_first);
+        Assert.Equal(2, await SinkOffsetAsync(_first));
         await _first.ConnectAsync("PUT sink/resume");
     }
 
