@@ -211,7 +211,7 @@ def idle_queue(stage: Stage, name: str) -> str:
     busy_topic(stage, name, 2)
     stage.queue(name, name)
     for _ in range(10):
-        stage.work(name, "acknowledge")
+        until(lambda: stage.work(name, "acknowledge"), f"a receive from {name}")
         time.sleep(1)
     return "No worker receives"
 

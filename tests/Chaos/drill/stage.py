@@ -161,20 +161,21 @@ class Stage(contextlib.ExitStack):
     def queue(self, name: str, topic: str) -> None:
         request("PUT", f"{self.urls['rest_proxy']}/v3/queues/{name}", {"topic_name": topic})
 
-    def work(self, queue: str, outcome: str) -> None:
-        """Receives messages once. The outcome is acknowledge or reject."""
+    def work(self, queue: str, outcome: str) -> bool:
+        """Receives messages once, and returns whether the proxy served that. The outcome is acknowledge or reject."""
         url = f"{self.urls['rest_proxy']}/v3/queues/{queue}/messages"
-        messages = request("POST", f"{url}:receive", {"max_records": 1000})["data"]
-        if messages:
-            request("POST", f"{url}:{outcome}", {"receipts": [message["receipt"] for message in messages]})
+        try:
+            messages = request("POST", f"{url}:receive", {"max_records": 1000})["data"]
+            if messages:
+                request("POST", f"{url}:{outcome}", {"receipts": [message["receipt"] for message in messages]})
+        except BenchmarkError as error:
+            # A worker retries, because the proxy can fail a request while it joins the group or a broker restarts.
+            print(error, file=sys.stderr)
+            return False
+        return True
 
     def start_worker(self, queue: str, outcome: str) -> None:
-        def work() -> None:
-            # A worker retries, because the proxy can fail a request while a broker restarts.
-            with contextlib.suppress(BenchmarkError):
-                self.work(queue, outcome)
-
-        self.repeat(work, pause=2)
+        self.repeat(lambda: self.work(queue, outcome), pause=2)
 
     def wait_for_commit(self, group: str, topic: str) -> None:
         consumer = Consumer({"bootstrap.servers": self.cluster.servers, "group.id": group, "log_level": 0})
