@@ -10,8 +10,6 @@ namespace Platform.Connectors.Links;
 /// </summary>
 internal sealed class AccessSync(LinkState state, LinkReporter reporter)
 {
-    private const string Acls = "#acls";
-    private const string Quotas = "#quotas";
     private const int AclsPerRequest = 1000;
 
     /// <summary>The time that an opposite link has to remove its copy of an ACL or quota from the source.</summary>
@@ -20,7 +18,8 @@ internal sealed class AccessSync(LinkState state, LinkReporter reporter)
     public static readonly Difference NoAuthorizer =
         new(DifferenceKind.Acl, "The ACLs are not copied, because the target has no authorizer.");
 
-    private readonly Dictionary<string, HashSet<string>> _copied = [];
+    private readonly CopiedItems _aclDigests = reporter.ItemsOf("#acls");
+    private readonly CopiedItems _quotaDigests = reporter.ItemsOf("#quotas");
     private readonly SemaphoreSlim _turn = new(1);
 
     /// <summary>By digest, when the target last had an ACL or quota that this link had not created.</summary>
@@ -94,11 +93,11 @@ internal sealed class AccessSync(LinkState state, LinkReporter reporter)
             return;
         }
         _wanted = wanted;
-        var copied = CopiedOf(Acls);
+        var copied = _aclDigests.Current;
         ObserveForeign(existing.Select(DigestOf).Except(copied));
         var missing = wanted.Except(existing).Where(acl => !_foreignSeenMs.ContainsKey(DigestOf(acl))).ToList();
         var own = existing.Where(acl => copied.Contains(DigestOf(acl))).ToList();
-        await RememberAsync(Acls, own.Concat(missing).Select(DigestOf), cancellation);
+        await _aclDigests.ReplaceAsync(own.Concat(missing).Select(DigestOf), cancellation);
         _ownPrincipals = [.. existing.Except(own).Except(all).Select(acl => acl.Principal)];
         var removed = own.Except(wanted).Except(all.Where(acl => !scope.ReachesOtherTopic(acl))).ToList();
         var used = removed.Count == 0 ? [] : LinkRules.UsedBy(await ReadStoppedTopicsAsync(cancellation), existing);
@@ -149,7 +148,7 @@ internal sealed class AccessSync(LinkState state, LinkReporter reporter)
         if (await IsOtherClusterAsync(cancellation))
             return;
         var existing = Flatten(await state.Target.DescribeClientQuotasAsync(cancellation: cancellation));
-        var copied = CopiedOf(Quotas);
+        var copied = _quotaDigests.Current;
         var own = existing.Where(quota => copied.Contains(quota.Value.Digest)).ToDictionary();
         ObserveForeign(existing.Values.Select(quota => quota.Digest).Except(copied));
         var absent = wanted.Values.Where(quota => !existing.ContainsKey(quota.Key)).ToList();
@@ -164,7 +163,7 @@ internal sealed class AccessSync(LinkState state, LinkReporter reporter)
             .Where(one => !_foreignSeenMs.ContainsKey(one.Value.Digest))
             .Where(one => existing.GetValueOrDefault(one.Key)?.Value != one.Value.Value).Select(one => one.Value)
             .ToList();
-        await RememberAsync(Quotas, own.Values.Concat(changed).Select(quota => quota.Digest), cancellation);
+        await _quotaDigests.ReplaceAsync(own.Values.Concat(changed).Select(quota => quota.Digest), cancellation);
         var removed = own.Where(one => !wanted.ContainsKey(one.Key)).Select(one => one.Value with { Value = null });
         foreach (var quota in changed.Concat(removed))
         {
@@ -197,24 +196,6 @@ internal sealed class AccessSync(LinkState state, LinkReporter reporter)
         var clusterId = state.Source.Cluster.Metadata.ClusterId;
         var mirrored = state.Mirrors.Select(topic => topic.Source).ToHashSet();
         return mirrored.Count > 0 && !topics.Any(topic => mirrored.Contains(MirrorTopic.IdentityOf(topic, clusterId)));
-    }
-
-    private HashSet<string> CopiedOf(string subject)
-    {
-        if (!_copied.TryGetValue(subject, out var digests))
-            _copied[subject] = digests = [.. state.EarlierReports.GetValueOrDefault(subject)?.Copied ?? []];
-        return digests;
-    }
-
-    // The record comes before the change, so that no crash leaves an ACL that the link would never revoke.
-    private async Task RememberAsync(string subject, IEnumerable<string> digests, CancellationToken cancellation)
-    {
-        var latest = digests.ToHashSet();
-        if (latest.SetEquals(CopiedOf(subject)))
-            return;
-        await reporter.KeepAsync(
-            subject, new LinkReport(state.Settings.NowMs) { Copied = [.. latest] }, cancellation);
-        _copied[subject] = latest;
     }
 
     private static Dictionary<string, Quota> Flatten(IEnumerable<ClientQuotaDescription> quotas) => quotas

@@ -15,7 +15,7 @@ internal sealed class LinkReporter(LinkState state, int lastingMs) : IAsyncDispo
 
     private readonly KafkaProducer _producer = LinkReports.CreateProducer(state.Settings.Target);
 
-    /// <summary>The exclusions and the digests of ACLs and quotas, which are written when they change.</summary>
+    /// <summary>The exclusions and the <see cref="CopiedItems"/>, which are written when they change.</summary>
     private readonly ConcurrentDictionary<string, LinkReport> _kept = new(
         state.EarlierReports.Where(one => one.Value.Copied is not null && state.Settings.Context.TaskId == 0));
 
@@ -56,6 +56,10 @@ internal sealed class LinkReporter(LinkState state, int lastingMs) : IAsyncDispo
             _keeping.Release();
         }
     }
+
+    public CopiedItems ItemsOf(string subject) => new(
+        state.EarlierReports.GetValueOrDefault(subject)?.Copied ?? [],
+        (items, cancellation) => KeepAsync(subject, new(state.Settings.NowMs) { Copied = items }, cancellation));
 
     public ValueTask DisposeAsync()
     {

@@ -60,6 +60,7 @@ internal sealed class LinkTask(PluginContext context) : SourceTask
                 Configs = context.TaskId == 0 && settings.CopiesRegistryConfigs
                     ? new(_state.Source, () => _state.SourceTopics.SchemasTopic)
                     : null,
+                CopiedConfigs = _reporter.ItemsOf("#registry-configs"),
                 CopiesCompatibility = !settings.CopiesRegistryConfigs,
             };
         }

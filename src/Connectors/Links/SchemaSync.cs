@@ -63,12 +63,16 @@ internal sealed class SchemaSync(
     /// <summary>If set, it copies all configs, rather than only the compatibility of subjects.</summary>
     public ConfiguredSubjects? Configs { get; init; }
 
+    /// <summary>The subjects without versions whose configs the link follows. A dry run has none.</summary>
+    public CopiedItems? CopiedConfigs { get; init; }
+
     /// <summary>False if another task copies all configs. It would take a partial one for the target's own.</summary>
     public bool CopiesCompatibility { get; init; } = true;
 
     private GlobalConfig GlobalConfig => field ??= new(_source, _target);
 
-    private SubjectConfigs? SubjectConfigs => field ??= Configs is null ? null : new(_source, _target, Configs);
+    private SubjectConfigs? SubjectConfigs =>
+        field ??= Configs is null ? null : new(_source, _target, Configs, CopiedConfigs);
 
     /// <summary>Returns the comparison before the run. Its differences include the imports that have failed.</summary>
     /// <exception cref="RegistryException">A registry is unavailable, or denies the listing.</exception>

@@ -9,7 +9,8 @@ namespace Platform.Connectors.Links;
 /// Follows the configs of the source's subjects and contexts. It replaces only a config that was equal in both
 /// registries, so a change in the target stays, and is reported. Not thread-safe.
 /// </summary>
-internal sealed class SubjectConfigs(LinkedRegistry source, LinkedRegistry target, ConfiguredSubjects configured)
+internal sealed class SubjectConfigs(
+    LinkedRegistry source, LinkedRegistry target, ConfiguredSubjects configured, CopiedItems? copied)
 {
     private const string GlobalContext = ":.__GLOBAL:";
 
@@ -44,8 +45,7 @@ internal sealed class SubjectConfigs(LinkedRegistry source, LinkedRegistry targe
         if (configured.Problem is { } problem)
             result.Differences.Add(problem);
         var ownSubjects = existing.Except(wanted).Where(subject => !ServiceCatalog.IsReserved(subject)).ToHashSet();
-        // The link does not copy the deletion of a subject, which also deletes its config.
-        var withoutVersions = configured.Names.Concat(configured.Deleted.Except(existing)).Except(wanted);
+        var withoutVersions = await FindWithoutVersionsAsync(wanted, existing, cancellation);
         // A subject with other versions in the target is the target's own.
         var diverged = result.Differences.Select(one => one.Resource).OfType<string>();
         var subjects = wanted.Intersect(existing).Concat(withoutVersions).Except(diverged)
@@ -73,6 +73,23 @@ internal sealed class SubjectConfigs(LinkedRegistry source, LinkedRegistry targe
         return isContext
             ? subjects.Any(subject => subject.StartsWith(name, StringComparison.Ordinal))
             : subjects.Contains(name);
+    }
+
+    // After compaction has removed the tombstone of a config, only the link's own list still has its subject.
+    private async Task<List<string>> FindWithoutVersionsAsync(
+        ICollection<string> wanted, ICollection<string> existing, CancellationToken cancellation)
+    {
+        bool HasNoConfigAnywhere(string subject) => _common.TryGetValue(subject, out var config) && config is null;
+
+        // The link does not copy the deletion of a subject, which also deletes its config.
+        var earlier = configured.Deleted.Union(copied?.Current.AsEnumerable() ?? []).Except(existing);
+        var subjects = configured.Names.Union(earlier).Except(wanted).ToList();
+        if (copied is not null)
+        {
+            var settled = subjects.Where(HasNoConfigAnywhere).Except(configured.Names);
+            await copied.ReplaceAsync(subjects.Except(settled), cancellation);
+        }
+        return subjects;
     }
 
     private List<string> TakeTurn(List<string> subjects)

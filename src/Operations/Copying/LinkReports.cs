@@ -59,7 +59,7 @@ internal sealed record LinkReport(long UpdatedMs)
     /// <summary>By group, digests of the offsets that the link has committed, or is about to.</summary>
     public IReadOnlyDictionary<string, string>? Groups { get; init; }
 
-    /// <summary>Digests of the ACLs and quotas that the link has created, and therefore may remove.</summary>
+    /// <summary>Digests of the ACLs or quotas that the link has created, or the names of registry configs.</summary>
     public IReadOnlyList<string>? Copied { get; init; }
 
     /// <summary>The differences, whichever version has written the report.</summary>

@@ -203,6 +203,28 @@ public sealed class RegistryConfigTests : TwoRegistries
     }
 
     [Fact]
+    public async Task A_deleted_alias_is_reported_although_compaction_has_removed_its_tombstone()
+    {
+        IReadOnlyList<string> stored = [];
+        CopiedItems Load() => new(stored, (items, _) => Task.FromResult(stored = items));
+        await SendAsync(Source, "PUT config/people", new { alias = "users" });
+        using (var first = Sync(copied: Load()))
+            await first.RunAsync(SchemaWork.Import, default);
+        await SendAsync(Source, "DELETE config/people");
+        await using var compacted = await BackupCluster.StartAsync(brokers: 1);
+        await compacted.CreateTopicAsync("_schemas");
+        using var sync = Sync(compacted.Admin, copied: Load());
+
+        var report = Assert.Single((await sync.RunAsync(SchemaWork.Finish, default)).Divergences);
+
+        Assert.Contains("people keeps another config in the target", report);
+        await SendAsync(Target, "DELETE config/people");
+        Assert.Empty((await sync.RunAsync(SchemaWork.Finish, default)).Differences);
+        await sync.RunAsync(SchemaWork.Import, default);
+        Assert.Empty(stored);
+    }
+
+    [Fact]
     public async Task An_imported_version_gets_nothing_from_the_outdated_config_of_the_target()
     {
         await SendAsync(Source, "PUT config/users", ConfigOfOwner("old"));
@@ -293,9 +315,10 @@ public sealed class RegistryConfigTests : TwoRegistries
 
     private static object ConfigOfOwner(string owner) => new { overrideMetadata = new { properties = new { owner } } };
 
-    private SchemaSync Sync(AdminClient? cluster = null, bool hasService = true) =>
+    private SchemaSync Sync(AdminClient? cluster = null, bool hasService = true, CopiedItems? copied = null) =>
         new(new($"{Source.RegistryUrl}"), new($"{Target.RegistryUrl}"), idGap: 200_000, "move")
         {
             Configs = hasService ? new(cluster ?? Source.Admin, () => "_schemas") : null,
+            CopiedConfigs = copied,
         };
 }
