@@ -137,7 +137,9 @@ internal sealed record LinkStatus(string Name, IReadOnlyList<MirrorStatus> Mirro
             effects.Add(new(DifferenceKind.Group, repeats));
         if (PossibleResets is { } resets)
             effects.Add(new(DifferenceKind.Group, resets));
-        return [.. effects.Select(effect => effect with { IsExpected = true }), .. Differences];
+        // A failover waits for none of them.
+        var differences = Differences.Select(difference => difference with { Blocks = Blocks.Nothing });
+        return [.. effects.Select(effect => effect with { IsExpected = true }), .. differences];
     }
 
     public List<MirrorStatus> ReadOnlyMirrors() => [.. Mirrors.Where(mirror => !mirror.Topic.IsStopped)];
