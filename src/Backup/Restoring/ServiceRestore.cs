@@ -115,7 +115,8 @@ internal sealed class ServiceRestore(AdminClient admin, Manifest manifest, IBack
     // Definitions and their progress are imported together, or the service would repeat its work.
     private static List<TopicPlan> TopicsToImport(LinkedService service, List<TopicPlan> plans, List<TopicPlan> inUse)
     {
-        bool IsOfService(TopicPlan plan) => plan.Name == plan.Source.Name && service.Kinds.Contains(plan.Kind);
+        bool IsOfService(TopicPlan plan) =>
+            plan.Name == plan.Source.Name && service.Kinds.Contains(plan.Kind) && plan.Kind != service.Usage;
 
         var used = inUse.FindAll(IsOfService);
         var topics = service.Progress is null || used.Count == 0 ? used : plans.FindAll(IsOfService);

@@ -1,18 +1,14 @@
 using System.Collections.Immutable;
 using Platform.Connect.Rest;
+using Platform.Operations.Services;
 
 namespace Platform.Connect.Herding;
-
-/// <summary>A topic that a connector has used (KIP-558).</summary>
-internal readonly record struct UsedTopic(string Connector, string Topic);
 
 /// <summary>The content of the status topic, and the format of its records.</summary>
 internal sealed record ClusterStatus(ImmutableDictionary<WorkItem, WorkStatus> Work, ImmutableHashSet<UsedTopic> Topics)
 {
     private const string ConnectorPrefix = "status-connector-";
     private const string TaskPrefix = "status-task-";
-    private const string TopicPrefix = "status-topic-";
-    private const string TopicSeparator = ":connector-";
     private const string SkippedMember = "skipped_records";
     private const string RecordsMember = "records";
     private const string WarningMember = "warning";
@@ -42,11 +38,11 @@ internal sealed record ClusterStatus(ImmutableDictionary<WorkItem, WorkStatus> W
         return new StateEntry(key, value.ReplaceLineEndings(""), status.FailedRecord is null ? null : JsonSerializer.Serialize(status.FailedRecord));
     }
 
-    public static StateEntry Record(UsedTopic used, int task, long nowMs) => new(KeyOf(used), $$$"""
+    public static StateEntry Record(UsedTopic used, int task, long nowMs) => new(used.Key, $$$"""
         {"topic":{"name":{{{JavaJson.Quote(used.Topic)}}},"connector":{{{JavaJson.Quote(used.Connector)}}},"task":{{{task}}},"discoverTimestamp":{{{nowMs}}}}}
         """);
 
-    public static StateEntry Deletion(UsedTopic used) => new(KeyOf(used), null);
+    public static StateEntry Deletion(UsedTopic used) => new(used.Key, null);
 
     public IReadOnlyList<string> TopicsOf(string connector) =>
         [.. Topics.Where(used => used.Connector == connector).Select(used => used.Topic).Order(StringComparer.Ordinal)];
@@ -58,12 +54,8 @@ internal sealed record ClusterStatus(ImmutableDictionary<WorkItem, WorkStatus> W
     /// <exception cref="FormatException">The value does not have the format of its key.</exception>
     public ClusterStatus Apply(StateEntry entry)
     {
-        // Topic names cannot contain a colon.
-        if (entry.Key.StartsWith(TopicPrefix, StringComparison.Ordinal) && entry.Key[TopicPrefix.Length..].Split(TopicSeparator, 2) is [var topic, var user])
-        {
-            var used = new UsedTopic(user, topic);
+        if (UsedTopic.Parse(entry.Key) is { } used)
             return this with { Topics = entry.Value is null ? Topics.Remove(used) : Topics.Add(used) };
-        }
         if (ItemOf(entry.Key) is not { } item)
             return this;
         return this with { Work = entry.Value is null ? Work.Remove(item) : Work.SetItem(item, Parse(entry)) };
@@ -71,8 +63,6 @@ internal sealed record ClusterStatus(ImmutableDictionary<WorkItem, WorkStatus> W
 
     private static string Optional(string name, string? text) =>
         text is null ? "" : $",\"{name}\":{JavaJson.Quote(text)}";
-
-    private static string KeyOf(UsedTopic used) => TopicPrefix + used.Topic + TopicSeparator + used.Connector;
 
     private static WorkItem? ItemOf(string key)
     {

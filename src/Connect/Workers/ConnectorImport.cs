@@ -27,9 +27,15 @@ internal sealed class ConnectorImport(Worker worker)
             var store = stores[copy.SourceTopic] = new OffsetStore(new MemoryLog());
             await ReplayAsync(copy, store.Apply, cancellation);
         }
+        var status = ClusterStatus.Empty;
+        foreach (var copy in handover.Usage ?? [])
+            await ReplayAsync(copy, (entry, _) => status = status.Apply(entry), cancellation);
         await worker.ActivateAsync(cancellation);
         foreach (var connector in connectors)
-            await once(connector.Name, () => ImportAsync(connector, stores, handover, cancellation));
+        {
+            var used = status.TopicsOf(connector.Name);
+            await once(connector.Name, () => ImportAsync(connector, used, stores, handover, cancellation));
+        }
     }
 
     // A link into the source would point at this cluster, or at a third one that it has never followed.
@@ -113,6 +119,13 @@ internal sealed class ConnectorImport(Worker worker)
         }
     }
 
+    /// <summary>The topics of this cluster that a source connector would write to, as it has in the source.</summary>
+    private async Task<IEnumerable<string>> OutputsOfAsync(IReadOnlyList<string> used, CancellationToken cancellation)
+    {
+        var topics = await worker.Admin.ListTopicsAsync(false, cancellation);
+        return used.Intersect(topics.Select(topic => topic.Name));
+    }
+
     // If a source connector's records stay those of this cluster, other offsets would repeat or skip some.
     private bool NeedsOwnOffsets(ConnectorEntry existing, Handover handover)
     {
@@ -140,8 +153,8 @@ internal sealed class ConnectorImport(Worker worker)
         }
     }
 
-    private async Task<string?> ImportAsync(ConnectorEntry connector, Dictionary<string, OffsetStore> stores,
-        Handover handover, CancellationToken cancellation)
+    private async Task<string?> ImportAsync(ConnectorEntry connector, IReadOnlyList<string> usedTopics,
+        Dictionary<string, OffsetStore> stores, Handover handover, CancellationToken cancellation)
     {
         var name = connector.Name;
         var existing = (await worker.ReadConfigAsync(cancellation)).Connectors.GetValueOrDefault(name);
@@ -167,7 +180,7 @@ internal sealed class ConnectorImport(Worker worker)
         // One set of offsets covers all topics of a source connector. Its own would skip records in the copied ones.
         var kept = worker.Statuses.Current.TopicsOf(name).Except(handover.Topics.Keys).ToList();
         if (!isExistingSource || kept.Count == 0)
-            return await DefineAsync(connector, offsets, handover, cancellation);
+            return await DefineAsync(connector, usedTopics, offsets, handover, cancellation);
         await ReplaceOffsetsAsync(name, offsets, cancellation);
         return DescribeRewind(name, kept, isRestore: handover.Definitions.KeepsOffsets);
     }
@@ -216,8 +229,8 @@ internal sealed class ConnectorImport(Worker worker)
         await worker.Offsets.WriteAsync(connector, offsets, cancellation);
     }
 
-    private async Task<string> DefineAsync(ConnectorEntry connector, Dictionary<OffsetMap, OffsetMap?> offsets,
-        Handover handover, CancellationToken cancellation)
+    private async Task<string> DefineAsync(ConnectorEntry connector, IReadOnlyList<string> usedTopics,
+        Dictionary<OffsetMap, OffsetMap?> offsets, Handover handover, CancellationToken cancellation)
     {
         var name = connector.Name;
         var isSink = IsSink(connector);
@@ -227,8 +240,8 @@ internal sealed class ConnectorImport(Worker worker)
         // Without its offsets, a source that starts at the end of its input would skip records.
         var lacksOffsets = !isSink && offsets.Values.All(static offset => offset is null);
         // A topic that was not copied is missing, or is this cluster's own and has other records.
-        var inputs = isSink ? await InputsOfAsync(connector, cancellation) : [];
-        var otherTopics = inputs.Where(one => !handover.Topics.ContainsKey(one)).ToList();
+        var topics = await (isSink ? InputsOfAsync(connector, cancellation) : OutputsOfAsync(usedTopics, cancellation));
+        var otherTopics = topics.Where(one => !handover.Topics.ContainsKey(one)).ToList();
         var starts = wasRunning && mayStart && !lacksOffsets && otherTopics.Count == 0;
         var target = ConfigRecords.Target(name, starts ? TargetState.Started : TargetState.Stopped);
         await worker.WriteConfigAsync([target, ConfigRecords.Connector(name, connector.Properties)], cancellation);
@@ -241,8 +254,9 @@ internal sealed class ConnectorImport(Worker worker)
             return $"The connector {name} continues. {repeats}";
         if (otherTopics.Count > 0)
         {
-            return $"The connector {name} is stopped, because it reads topics that were not copied: "
-                + $"{Words.Names(otherTopics)}. {resume} if it should read those of this cluster.";
+            var (uses, use) = isSink ? ("reads", "read") : ("writes to", "write to");
+            return $"The connector {name} is stopped, because it {uses} topics that were not copied: "
+                + $"{Words.Names(otherTopics)}. {resume} if it should {use} those of this cluster.";
         }
         if (wasRunning && mayStart)
             return $"The connector {name} is stopped, because the link has no offsets of it. {resume} to start it.";

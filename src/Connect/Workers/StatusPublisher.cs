@@ -5,6 +5,7 @@ using Platform.Connect.Herding;
 using Platform.Connect.Membership;
 using Platform.Connect.Plugins;
 using Platform.Connect.Storage;
+using Platform.Operations.Services;
 
 namespace Platform.Connect.Workers;
 

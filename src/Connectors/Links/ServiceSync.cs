@@ -39,7 +39,8 @@ internal sealed class ServiceSync(LinkState state) : IAsyncDisposable
 
     /// <summary>Completes the copies before the last topics are promoted. Returns the obstacle, or null.</summary>
     public async Task<string?> FinishAsync(CancellationToken cancellation) =>
-        (await SyncAsync(LinkedService.All, isLast: true, cancellation)).FirstOrDefault()?.Description;
+        (await SyncAsync(LinkedService.All, isLast: true, cancellation))
+        .Find(problem => problem.Blocks != Blocks.Nothing)?.Description;
 
     /// <summary>Returns whether share group offsets that were read before this call may be committed. A queue's group
     /// passes its unfinished messages, so its offsets must never be newer than the copy of the queues.</summary>
@@ -101,6 +102,8 @@ internal sealed class ServiceSync(LinkState state) : IAsyncDisposable
                 try
                 {
                     await SyncAsync(service, isLast, cancellation);
+                    if (await CopyUsageAsync(service, cancellation) is { } failure)
+                        problems.Add(new(DifferenceKind.Service, failure) { Resource = service.Name });
                 }
                 catch (KafkaException error)
                 {
@@ -134,13 +137,13 @@ internal sealed class ServiceSync(LinkState state) : IAsyncDisposable
             return;
         }
         var sources = state.SourceTopics.StandbysOf(service);
-        if (existing.Except(sources.Keys).FirstOrDefault() is { } orphan)
+        if (existing.Except(sources.Keys).FirstOrDefault(standby => standby.Kind != service.Usage) is { } orphan)
         {
             throw new KafkaException(ErrorCode.InconsistentTopicId, $"The source's topic {orphan.SourceTopic} is "
                 + $"deleted, or the link may not read it. If it is no longer used, delete {orphan.Name} in the target");
         }
         foreach (var (standby, source) in sources.Where(one => one.Key.Kind == service.Definitions))
-            await CopyDefinitionsAsync(standby, source, cancellation);
+            await CopyToEndAsync(standby, source, cancellation);
         var progress = sources.Where(one => one.Key.Kind == service.Progress).ToDictionary();
         if (progress.Count > 0)
             await CopyProgressAsync(progress, isLast, cancellation);
@@ -148,7 +151,25 @@ internal sealed class ServiceSync(LinkState state) : IAsyncDisposable
             await DeleteStateOfDroppedQueriesAsync(cancellation);
     }
 
-    private async Task CopyDefinitionsAsync(StandbyTopic standby, TopicMetadata source, CancellationToken cancellation)
+    // Only a failover starts connectors, so a failure here stops neither the other copies nor a promotion.
+    private async Task<string?> CopyUsageAsync(LinkedService service, CancellationToken cancellation)
+    {
+        if (!Settings.Services.Contains(service))
+            return null;
+        var sources = state.SourceTopics.StandbysOf(service).Where(one => one.Key.Kind == service.Usage);
+        try
+        {
+            foreach (var (standby, source) in sources)
+                await CopyToEndAsync(standby, source, cancellation);
+            return null;
+        }
+        catch (KafkaException error)
+        {
+            return $"The link cannot tell which topics the source's {service.Name} write to: {error.Message}";
+        }
+    }
+
+    private async Task CopyToEndAsync(StandbyTopic standby, TopicMetadata source, CancellationToken cancellation)
     {
         var isQueues = standby.Kind == TopicKinds.Queues;
         // A proxy writes a snapshot before it deletes records, so a later end offset includes that snapshot.

@@ -128,7 +128,7 @@ internal sealed class StandbyCopier(LinkState state) : IAsyncDisposable
         var count = 0;
         await foreach (var record in _source.ReadAsync(from, start, end, cancellation))
         {
-            if (!service.Moves(KeyOf(record)))
+            if (!service.Moves(standby.Kind, KeyOf(record)))
                 continue;
             await SendAsync(standby.CopyOf(record, passEnd: count == 0 ? end : null), cancellation);
             count++;

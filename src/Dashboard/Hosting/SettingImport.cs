@@ -30,7 +30,7 @@ internal sealed class SettingImport(MonitorOptions options, AdminClient admin, I
         var settings = new Dictionary<string, byte[]?>();
         await foreach (var record in handover.Definitions.ReadAsync(options.Client, cancellation))
         {
-            if (KeyOf(record.Key) is var key && LinkedService.Dashboard.Moves(key))
+            if (KeyOf(record.Key) is var key && LinkedService.Dashboard.Moves(TopicKinds.Dashboard, key))
                 settings[key] = record.Value?.ToArray();
         }
         var own = new Dictionary<string, bool>();

@@ -87,9 +87,7 @@ internal sealed class HandoverLog(AdminClient admin)
             if (standby.Kind != service.Definitions || ofCopy.Exists(one => one.TimeMs > createdMs.Min()))
                 continue;
             var id = $"{prefix}{ofCopy.Count}";
-            var progress = new List<HandedCopy>();
-            foreach (var other in link.Standbys.Where(one => one.Standby.Kind == service.Progress))
-                progress.Add(await CopyOfAsync(other.Topic, other.Standby, cancellation));
+            var progress = await CopiesOfAsync(link, service.Progress, cancellation);
             var definitions = await CopyOfAsync(topic, standby, cancellation);
             var nowMs = admin.Cluster.Options.TimeProvider.GetUtcNow().ToUnixTimeMilliseconds();
             // With a slow clock, the handover would seem to be that of earlier topics, and would be repeated.
@@ -97,6 +95,7 @@ internal sealed class HandoverLog(AdminClient admin)
             var handover = new Handover(id, link.Name, service.Name, timeMs, isFailover, definitions, progress, topics)
             {
                 FailoverEnds = service == LinkedService.Queries ? FailoverEndsOf(link) : null,
+                Usage = await CopiesOfAsync(link, service.Usage, cancellation),
             };
             await AppendAsync(new(id) { Handover = handover }, cancellation);
         }
@@ -143,6 +142,14 @@ internal sealed class HandoverLog(AdminClient admin)
             Items = entry.Item is null ? status.Items : status.Items.Add(entry.Item),
             IsDone = entry.IsDone == true,
         };
+    }
+
+    private async Task<List<HandedCopy>> CopiesOfAsync(LinkStatus link, TopicKind? kind, CancellationToken cancellation)
+    {
+        var copies = new List<HandedCopy>();
+        foreach (var (topic, standby) in link.Standbys.Where(one => one.Standby.Kind == kind))
+            copies.Add(await CopyOfAsync(topic, standby, cancellation));
+        return copies;
     }
 
     private async Task<HandedCopy> CopyOfAsync(MirrorTopic topic, StandbyTopic standby, CancellationToken cancellation)

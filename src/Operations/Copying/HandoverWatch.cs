@@ -101,7 +101,8 @@ internal sealed partial class HandoverWatch(LinkedService service, string ownTop
             kind is not null && copy.Topic.StartsWith(LinkedService.StandbyPrefix(kind), StringComparison.Ordinal);
 
         if (!IsCopyOf(service.Definitions, handover.Definitions)
-            || !handover.Progress.All(copy => IsCopyOf(service.Progress, copy)))
+            || !handover.Progress.All(copy => IsCopyOf(service.Progress, copy))
+            || !(handover.Usage ?? []).All(copy => IsCopyOf(service.Usage, copy)))
             return false;
         var name = handover.Definitions.SourceTopic;
         if (name == ownTopic)

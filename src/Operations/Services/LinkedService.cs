@@ -17,6 +17,7 @@ internal sealed record LinkedService(string Name, TopicKind Definitions, string 
         "Connectors with their source offsets, except cluster links")
     {
         Progress = TopicKinds.ConnectOffsets,
+        Usage = TopicKinds.ConnectStatus,
     };
 
     public static readonly LinkedService Dashboard = new("dashboard", TopicKinds.Dashboard,
@@ -30,13 +31,22 @@ internal sealed record LinkedService(string Name, TopicKind Definitions, string 
     /// <summary>A topic whose copy must never be ahead of the mirror topics.</summary>
     public TopicKind? Progress { get; init; }
 
+    /// <summary>A topic whose <see cref="UsedTopic"/> records a link copies, so that the import can check those
+    /// topics. The import takes nothing from it.</summary>
+    public TopicKind? Usage { get; init; }
+
     /// <summary>The starts of the keys that move. Null means all records.</summary>
     public IReadOnlyList<string>? KeyPrefixes { get; init; }
 
-    public IEnumerable<TopicKind> Kinds => Progress is null ? [Definitions] : [Definitions, Progress];
+    /// <summary>The topics of which a link keeps a standby copy.</summary>
+    public IEnumerable<TopicKind> Kinds => new[] { Definitions, Progress, Usage }.OfType<TopicKind>();
 
-    public bool Moves(string key) =>
-        KeyPrefixes?.Any(prefix => key.StartsWith(prefix, StringComparison.Ordinal)) ?? true;
+    /// <summary>Whether a link copies the record with this key from a topic of that kind.</summary>
+    public bool Moves(TopicKind kind, string key)
+    {
+        var prefixes = kind == Usage ? [UsedTopic.KeyPrefix] : KeyPrefixes;
+        return prefixes?.Any(prefix => key.StartsWith(prefix, StringComparison.Ordinal)) ?? true;
+    }
 
     /// <summary>Starts the names of all standby copies of a kind, so that one ACL covers them.</summary>
     public static string StandbyPrefix(TopicKind kind) => TopicKinds.Standby.NameFor($"{kind.Id}.");

@@ -22,7 +22,8 @@ SOURCE_ACLS = [
     "--topic=__consumer_offsets --operation=Describe",
     "--cluster --operation=Describe --operation=DescribeConfigs",
     "--topic=_dek_registry_keys --topic=_rest_queues --topic=_confluent-ksql-default__platform_commands"
-    " --topic=_connect-configs --topic=_connect-offsets --topic=_dashboard --topic=_schemas --operation=Read",
+    " --topic=_connect-configs --topic=_connect-offsets --topic=_connect-status"
+    " --topic=_dashboard --topic=_schemas --operation=Read",
     "--topic=_confluent-ksql-default_query_ --resource-pattern-type=prefixed"
     " --operation=Read --operation=DescribeConfigs",
 ]

@@ -9,6 +9,7 @@ public sealed class ConnectorMoveTests : IAsyncLifetime
 {
     private const string OffsetStandby = "_standby.connect-offsets.move._connect-offsets";
     private const string ConfigStandby = "_standby.connect-configs.move._connect-configs";
+    private const string StatusStandby = "_standby.connect-status.move._connect-status";
 
     private DevSite _first = null!;
 
@@ -61,6 +62,26 @@ public sealed class ConnectorMoveTests : IAsyncLifetime
 
         Assert.Contains("wide is stopped, because it reads topics that were not copied: numbers-own.", output);
         Assert.Contains("The connector narrow continues.", output);
+    }
+
+    [Fact]
+    public async Task A_new_source_connector_that_would_write_to_a_topic_of_the_target_stays_stopped_after_a_failover()
+    {
+        await using var second = await DevSite.StartAsync();
+        await second.CreateTopicsAsync("own");
+        await StartSourceAsync("own");
+        await StopSourceAsync("own", copiedBefore: 0);
+        await _first.ConnectAsync("PUT source/resume");
+        await LinkWithOffsetsAsync(second);
+        await Eventually.TrueAsync(async () => (await second.ReadAsync(StatusStandby)).Count > 0);
+        await _first.Process.KillAsync();
+
+        var output = await second.LinksAsync("failover move");
+
+        Assert.Contains("source is stopped, because it writes to topics that were not copied: own.", output);
+        Assert.DoesNotContain("blocks a promotion", output);
+        await Eventually.TrueAsync(async () => await StateOfSourceAsync(second) == "STOPPED");
+        Assert.Empty(await second.ReadAsync("own"));
     }
 
     [Theory]
