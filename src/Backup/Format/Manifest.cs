@@ -48,6 +48,9 @@ internal sealed record TopicEntry(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Kind { get; init; }
 
+    /// <summary>Null for an application's topic.</summary>
+    public TopicKind? ServiceKind() => TopicKinds.Find(Kind) ?? ServiceCatalog.Defaults.KindOf(Name);
+
     public bool IsCompacted() =>
         (Configs.GetValueOrDefault("cleanup.policy") ?? Inherited?.GetValueOrDefault("cleanup.policy") ?? "")
         .Contains("compact", StringComparison.Ordinal);

@@ -42,6 +42,7 @@ internal sealed class RestoreRun(AdminClient admin, IBackupStore store, RestoreO
             await schemas.PrepareAsync(store, committed, cancellation);
         Warn(manifest, missing, retentions);
         WarnOfRepeatedTransactions(groups, plans);
+        await new SourceConnectorCheck(store, manifest, progress).RunAsync(all, cancellation);
 
         var restored = plans.Select(ResultOf);
         var result = new RestoreResult(manifest.Number, [.. restored], groups.Count, all.Exists(plan => plan.IsSchemas), acls.Count, quotas.Count, users);

@@ -17,7 +17,7 @@ internal sealed class TopicPlan
         Name = options.NewNames.GetValueOrDefault(source.Name, source.Name);
         IsSchemas = source.Name == manifest.SchemasTopic && Name == source.Name;
         ReplicationFactor = options.ReplicationFactor ?? Math.Min(source.ReplicationFactor, brokers);
-        var sourceKind = TopicKinds.Find(source.Kind) ?? ServiceCatalog.Defaults.KindOf(source.Name);
+        var sourceKind = source.ServiceKind();
         Kind = Name == source.Name ? sourceKind : ServiceCatalog.Defaults.KindOf(Name);
         // Schemas have no point in time: a later schema does no harm, and its id must not be assigned again. The queues
         // topic has the unfinished messages that share groups have passed, and group offsets are not rewound either.
