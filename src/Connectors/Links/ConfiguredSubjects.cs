@@ -37,6 +37,9 @@ internal sealed class ConfiguredSubjects(AdminClient source, Func<string> topicN
     /// <summary>Why <see cref="Names"/> may be incomplete, or null.</summary>
     public Difference? Problem { get; private set; }
 
+    /// <summary>How often the topic was found deleted, replaced or truncated.</summary>
+    public int Replacements { get; private set; }
+
     private DateTimeOffset Now => source.Cluster.Options.TimeProvider.GetUtcNow();
 
     /// <param name="skipsBackoff">Whether it also repeats a request that was denied recently.</param>
@@ -73,15 +76,14 @@ internal sealed class ConfiguredSubjects(AdminClient source, Func<string> topicN
     {
         var topic = (await source.DescribeTopicsAsync([name], cancellation))[0];
         if (topic.Error == ErrorCode.UnknownTopicOrPartition)
+        {
+            StartOver(topicId: default);
             return false;
+        }
         KafkaException.ThrowIfError(topic.Error, name);
         var end = await new StateTopic(TopicKinds.Schemas, source, name).EndOffsetAsync(cancellation);
         if (topic.Id != _topicId || end < _nextOffset)
-        {
-            _keys.Clear();
-            _topicId = topic.Id;
-            _nextOffset = 0;
-        }
+            StartOver(topic.Id);
         if (end == _nextOffset)
             return true;
         await using var reader = new RangeReader(source.Cluster.Options);
@@ -89,6 +91,15 @@ internal sealed class ConfiguredSubjects(AdminClient source, Func<string> topicN
             Apply(record);
         _nextOffset = end;
         return true;
+    }
+
+    private void StartOver(Uuid topicId)
+    {
+        if (_nextOffset > 0)
+            Replacements++;
+        _keys.Clear();
+        _topicId = topicId;
+        _nextOffset = 0;
     }
 
     private void Apply(ConsumeResult record)

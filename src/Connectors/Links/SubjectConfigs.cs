@@ -41,7 +41,11 @@ internal sealed class SubjectConfigs(
     public async Task RunAsync(ICollection<string> wanted, ICollection<string> existing, SchemaComparison result,
         bool comparesAll, bool isDryRun, CancellationToken cancellation)
     {
+        var replacements = configured.Replacements;
         await configured.RefreshAsync(skipsBackoff: comparesAll, cancellation);
+        // A source that was lost and installed again must not take the target's configs with it.
+        if (configured.Replacements != replacements)
+            _common.Clear();
         if (configured.Problem is { } problem)
             result.Differences.Add(problem);
         var ownSubjects = existing.Except(wanted).Where(subject => !ServiceCatalog.IsReserved(subject)).ToHashSet();

@@ -225,6 +225,26 @@ public sealed class RegistryConfigTests : TwoRegistries
     }
 
     [Fact]
+    public async Task A_source_whose_topic_was_replaced_does_not_delete_the_configs_of_the_target()
+    {
+        await using var cluster = await BackupCluster.StartAsync(brokers: 1);
+        await SendAsync(Source, "PUT config/people", new { alias = "users" });
+        await cluster.CreateTopicAsync("_schemas");
+        await cluster.SendAsync([.. (await Source.ReadAsync("_schemas"))
+            .Select(record => BackupCluster.Record("_schemas", 0, record.Value, record.Key))]);
+        using var sync = Sync(cluster.Admin, copied: new([], (_, _) => Task.CompletedTask));
+        await sync.RunAsync(SchemaWork.Import, default);
+        await SendAsync(Source, "DELETE config/people");
+        await cluster.Admin.DeleteTopicsAsync(["_schemas"]).ThrowIfAnyFailed();
+        await cluster.CreateTopicAsync("_schemas");
+
+        var report = Assert.Single((await sync.RunAsync(SchemaWork.Import, default)).Divergences);
+
+        Assert.Contains("people keeps another config in the target", report);
+        Assert.Contains("users", await SendAsync(Target, "GET config/people"));
+    }
+
+    [Fact]
     public async Task An_imported_version_gets_nothing_from_the_outdated_config_of_the_target()
     {
         await SendAsync(Source, "PUT config/users", ConfigOfOwner("old"));
