@@ -27,13 +27,11 @@ internal sealed class ConnectorImport(Worker worker)
             var store = stores[copy.SourceTopic] = new OffsetStore(new MemoryLog());
             await ReplayAsync(copy, store.Apply, cancellation);
         }
-        var status = ClusterStatus.Empty;
-        foreach (var copy in handover.Usage ?? [])
-            await ReplayAsync(copy, (entry, _) => status = status.Apply(entry), cancellation);
+        var status = await TryReadStatusAsync(handover, cancellation);
         await worker.ActivateAsync(cancellation);
         foreach (var connector in connectors)
         {
-            var used = status.TopicsOf(connector.Name);
+            var used = status?.TopicsOf(connector.Name);
             await once(connector.Name, () => ImportAsync(connector, used, stores, handover, cancellation));
         }
     }
@@ -46,9 +44,6 @@ internal sealed class ConnectorImport(Worker worker)
         [.. left.Properties.Except(right.Properties).Concat(right.Properties.Except(left.Properties))
             .Select(static config => config.Key).Distinct().Order(StringComparer.Ordinal)];
 
-    private static string ResumeAdvice(string connector) =>
-        $"Run 'platform connectors resume {ShellWord.Quote(connector)}'";
-
     private static string DescribeRewind(string connector, List<string> keptTopics, bool isRestore)
     {
         var remedy = isRestore
@@ -56,7 +51,8 @@ internal sealed class ConnectorImport(Worker worker)
                 + "'platform backup list --topic', delete the topic, and restore it too."
             : "";
         return $"The connector {connector} is stopped. It has the copied offsets, so it repeats records in topics that "
-            + $"were not copied: {Words.Names(keptTopics)}.{remedy} {ResumeAdvice(connector)} to continue.";
+            + $"were not copied: {Words.Names(keptTopics)}.{remedy} "
+            + $"{ConnectorStart.ResumeAdvice(connector)} to continue.";
     }
 
     private static string? TextOf(ReadOnlyMemory<byte>? bytes) =>
@@ -120,10 +116,30 @@ internal sealed class ConnectorImport(Worker worker)
     }
 
     /// <summary>The topics of this cluster that a source connector would write to, as it has in the source.</summary>
-    private async Task<IEnumerable<string>> OutputsOfAsync(IReadOnlyList<string> used, CancellationToken cancellation)
+    private async Task<IEnumerable<string>?> OutputsOfAsync(IReadOnlyList<string>? used, CancellationToken cancellation)
     {
         var topics = await worker.Admin.ListTopicsAsync(false, cancellation);
-        return used.Intersect(topics.Select(topic => topic.Name));
+        return used?.Intersect(topics.Select(topic => topic.Name));
+    }
+
+    /// <summary>Returns null if a copy is deleted or denied, which must not keep the connectors from moving.</summary>
+    private async Task<ClusterStatus?> TryReadStatusAsync(Handover handover, CancellationToken cancellation)
+    {
+        var status = ClusterStatus.Empty;
+        try
+        {
+            foreach (var copy in handover.Usage ?? [])
+            {
+                await worker.Admin.DescribeTopicAsync(copy.Topic, cancellation);
+                await ReplayAsync(copy, (entry, _) => status = status.Apply(entry), cancellation);
+            }
+            return status;
+        }
+        catch (KafkaException error)
+            when (error.Code is ErrorCode.UnknownTopicOrPartition or ErrorCode.TopicAuthorizationFailed)
+        {
+            return null;
+        }
     }
 
     // If a source connector's records stay those of this cluster, other offsets would repeat or skip some.
@@ -153,7 +169,7 @@ internal sealed class ConnectorImport(Worker worker)
         }
     }
 
-    private async Task<string?> ImportAsync(ConnectorEntry connector, IReadOnlyList<string> usedTopics,
+    private async Task<string?> ImportAsync(ConnectorEntry connector, IReadOnlyList<string>? usedTopics,
         Dictionary<string, OffsetStore> stores, Handover handover, CancellationToken cancellation)
     {
         var name = connector.Name;
@@ -229,40 +245,24 @@ internal sealed class ConnectorImport(Worker worker)
         await worker.Offsets.WriteAsync(connector, offsets, cancellation);
     }
 
-    private async Task<string> DefineAsync(ConnectorEntry connector, IReadOnlyList<string> usedTopics,
+    private async Task<string> DefineAsync(ConnectorEntry connector, IReadOnlyList<string>? usedTopics,
         Dictionary<OffsetMap, OffsetMap?> offsets, Handover handover, CancellationToken cancellation)
     {
         var name = connector.Name;
         var isSink = IsSink(connector);
         await ReplaceOffsetsAsync(name, offsets, cancellation);
-        var wasRunning = connector.Target == TargetState.Started;
-        var mayStart = handover.StartsExternalWork(worker.Context.Time.GetUtcNow().ToUnixTimeMilliseconds());
-        // Without its offsets, a source that starts at the end of its input would skip records.
-        var lacksOffsets = !isSink && offsets.Values.All(static offset => offset is null);
-        // A topic that was not copied is missing, or is this cluster's own and has other records.
-        var topics = await (isSink ? InputsOfAsync(connector, cancellation) : OutputsOfAsync(usedTopics, cancellation));
-        var otherTopics = topics.Where(one => !handover.Topics.ContainsKey(one)).ToList();
-        var starts = wasRunning && mayStart && !lacksOffsets && otherTopics.Count == 0;
-        var target = ConfigRecords.Target(name, starts ? TargetState.Started : TargetState.Stopped);
-        await worker.WriteConfigAsync([target, ConfigRecords.Connector(name, connector.Properties)], cancellation);
-
-        var repeats = "It can repeat the records after its last copied offsets.";
-        if (!isSink)
-            repeats += " If its source has discarded those, as PostgreSQL does, it fails and says so.";
-        var resume = ResumeAdvice(name);
-        if (starts)
-            return $"The connector {name} continues. {repeats}";
-        if (otherTopics.Count > 0)
+        var topics = isSink
+            ? await InputsOfAsync(connector, cancellation)
+            : await OutputsOfAsync(usedTopics, cancellation);
+        var start = new ConnectorStart(name, isSink)
         {
-            var (uses, use) = isSink ? ("reads", "read") : ("writes to", "write to");
-            return $"The connector {name} is stopped, because it {uses} topics that were not copied: "
-                + $"{Words.Names(otherTopics)}. {resume} if it should {use} those of this cluster.";
-        }
-        if (wasRunning && mayStart)
-            return $"The connector {name} is stopped, because the link has no offsets of it. {resume} to start it.";
-        return wasRunning
-            ? $"The connector {name} is stopped, because it may still run in the source. {resume} once it has "
-                + $"stopped there. {repeats}"
-            : $"The connector {name} is stopped. {resume} to continue.";
+            WasRunning = connector.Target == TargetState.Started,
+            IsSourceLost = handover.StartsExternalWork(worker.Context.Time.GetUtcNow().ToUnixTimeMilliseconds()),
+            LacksOffsets = !isSink && offsets.Values.All(static offset => offset is null),
+            OtherTopics = topics?.Except(handover.Topics.Keys).ToList(),
+        };
+        var target = ConfigRecords.Target(name, start.Starts ? TargetState.Started : TargetState.Stopped);
+        await worker.WriteConfigAsync([target, ConfigRecords.Connector(name, connector.Properties)], cancellation);
+        return start.Describe();
     }
 }

@@ -5,7 +5,7 @@ namespace Platform.Tests.Links;
 
 /// <summary>An import starts a connector, or replaces its offsets, only together with its topics.</summary>
 [Trait("Suite", "Slow")]
-public sealed class ConnectorMoveTests : IAsyncLifetime
+public sealed partial class ConnectorMoveTests : IAsyncLifetime
 {
     private const string OffsetStandby = "_standby.connect-offsets.move._connect-offsets";
     private const string ConfigStandby = "_standby.connect-configs.move._connect-configs";
@@ -78,7 +78,7 @@ public sealed class ConnectorMoveTests : IAsyncLifetime
 
         var output = await second.LinksAsync("failover move");
 
-        Assert.Contains("source is stopped, because it writes to topics that were not copied: own.", output);
+        Assert.Contains("source is stopped, because it has written to topics that were not copied: own.", output);
         Assert.DoesNotContain("blocks a promotion", output);
         await Eventually.TrueAsync(async () => await StateOfSourceAsync(second) == "STOPPED");
         Assert.Empty(await second.ReadAsync("own"));
