@@ -57,11 +57,7 @@ internal sealed class RestoreRun(AdminClient admin, IBackupStore store, RestoreO
                 await topics.ClaimAsync(plan, cancellation);
             await services.RestrictCopiesAsync(plans, cancellation);
             await topics.CreateAsync(missing, cancellation);
-            // A running server must find the whole state of a query or a connector when it reads its definition.
-            var definitions = plans.FindAll(plan => plan.Kind is { StartsWork: true });
-            await topics.LoadAsync([.. plans.Except(definitions)], committed, cancellation);
-            await WriteGroupsAsync(groups, cancellation);
-            await topics.LoadAsync(definitions, committed, cancellation);
+            await LoadAsync(topics, plans, committed, groups, cancellation);
             await new ClusterConfigs(admin, progress).WriteAsync(defaults, cancellation);
             // After the records, because a quota or an ACL can also restrict this client.
             await WriteAccessAsync(quotas, acls, cancellation);
@@ -78,6 +74,16 @@ internal sealed class RestoreRun(AdminClient admin, IBackupStore store, RestoreO
     private static RestoredTopic ResultOf(TopicPlan plan) => new(
         plan.Name, plan.Source.Name, plan.Scans.Count, plan.ReplicationFactor,
         plan.Source.Files().Sum(file => file.Bytes));
+
+    // A running server must find the whole state of a query or a connector when it reads its definition.
+    private async Task LoadAsync(TopicRestore topics, List<TopicPlan> plans, CommittedRecords committed,
+        List<GroupEntry> groups, CancellationToken cancellation)
+    {
+        var definitions = plans.FindAll(plan => plan.Kind is { StartsWork: true });
+        await topics.LoadAsync([.. plans.Except(definitions)], committed, cancellation);
+        await WriteGroupsAsync(groups, cancellation);
+        await topics.LoadAsync(definitions, committed, cancellation);
+    }
 
     private async Task<List<TopicPlan>> PlanAsync(
         Manifest manifest, TargetChecks checks, ServiceRestore services, CancellationToken cancellation)

@@ -13,18 +13,20 @@ internal sealed class SourceConnectorCheck(IBackupStore store, Manifest manifest
 {
     public async Task RunAsync(List<TopicPlan> plans, CancellationToken cancellation)
     {
-        var restored = plans.Where(plan => plan.Name == plan.Source.Name || plan.Standby is not null)
-            .Select(plan => plan.Source.Name).ToHashSet();
+        var restored = plans.Where(IsUsedAsBefore).Select(plan => plan.Source.Name).ToHashSet();
         var topics = manifest.Topics.Select(topic => topic.Name).ToHashSet();
         var offsetTopics = TopicsOf(TopicKinds.ConnectOffsets);
-        var isAffected = manifest.Topics.Any(topic => !restored.Contains(topic.Name)
+        var isPartialBackup = manifest.Selection is not null;
+        var isPartialRestore = manifest.Topics.Any(topic => !restored.Contains(topic.Name)
             && topic.ServiceKind()?.Role != TopicRole.Transient);
-        if (offsetTopics.Count == 0 || !isAffected)
+        if (offsetTopics.Count == 0 || !(isPartialBackup || isPartialRestore))
             return;
         try
         {
             var keys = await ReadKeysAsync(TopicsOf(TopicKinds.ConnectStatus), cancellation);
-            var used = keys.Select(UsedTopic.Parse).OfType<UsedTopic>().Where(one => topics.Contains(one.Topic))
+            // The status topic still lists a deleted topic.
+            var used = keys.Select(UsedTopic.Parse).OfType<UsedTopic>()
+                .Where(one => isPartialBackup || topics.Contains(one.Topic))
                 .ToLookup(one => one.Connector, one => one.Topic);
             foreach (var offsets in offsetTopics)
                 await CheckAsync(offsets, used, restored, cancellation);
@@ -35,6 +37,9 @@ internal sealed class SourceConnectorCheck(IBackupStore store, Manifest manifest
             progress.Warn($"cannot check whether source connectors skip or repeat records: {error.Message}");
         }
     }
+
+    private static bool IsUsedAsBefore(TopicPlan plan) =>
+        plan.Name == plan.Source.Name || plan.Standby is not null || plan.Kind == TopicKinds.ConnectOffsets;
 
     private static string? ConnectorOf(string offsetKey)
     {
@@ -63,7 +68,8 @@ internal sealed class SourceConnectorCheck(IBackupStore store, Manifest manifest
             var names = TargetChecks.Join([.. topics.Where(topic => restored.Contains(topic) != hasOffsets).Order()]);
             progress.Warn(hasOffsets
                 ? $"the offsets of the source connector {topics.Key} are restored without its topics {names}. From "
-                    + "these offsets, it does not write their earlier records again. To keep those, restore the topics"
+                    + "these offsets, it does not write their earlier records again. To get those, restore the "
+                    + "topics too, or reset its offsets"
                 : $"the offsets of the source connector {topics.Key} are not restored with its topics {names}. Unless "
                     + "it already has those of this backup, it skips or repeats records there. To continue exactly, "
                     + "stop it, and restore all its topics together with Connect's topics. Select those with a "

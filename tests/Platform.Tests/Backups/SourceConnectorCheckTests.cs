@@ -20,6 +20,7 @@ public sealed class SourceConnectorCheckTests(CliFolder cli, ClusterPair cluster
             ("", null),
             ("--topic _connect-* --topic orders --topic payments", null),
             ("--topic orders --rename orders=orders-before", null),
+            ("--rename _connect-offsets=connect-offsets", null),
             ("--exclude exported", null),
             ("--topic exported", null),
             ("--topic _connect-* --topic orders", WithoutTopic),
@@ -38,6 +39,14 @@ public sealed class SourceConnectorCheckTests(CliFolder cli, ClusterPair cluster
     }
 
     [Fact]
+    public async Task A_full_restore_warns_if_the_backup_has_omitted_a_topic()
+    {
+        await BackUpConnectorsAsync("--exclude payments");
+
+        Assert.Contains("without its topics deleted, payments.", (await RestoreAsync("--dry-run")).Errors);
+    }
+
+    [Fact]
     public async Task A_missing_file_of_the_status_topic_does_not_stop_the_restore_of_another_topic()
     {
         await BackUpConnectorsAsync();
@@ -49,7 +58,7 @@ public sealed class SourceConnectorCheckTests(CliFolder cli, ClusterPair cluster
     }
 
     // The source connector shop writes orders and payments, and the sink connector export reads exported.
-    private async Task BackUpConnectorsAsync()
+    private async Task BackUpConnectorsAsync(string options = "")
     {
         await using var source = await StartAsync();
         foreach (var topic in (string[])["orders", "payments", "exported", "_connect-offsets", "_connect-status"])
@@ -61,6 +70,6 @@ public sealed class SourceConnectorCheckTests(CliFolder cli, ClusterPair cluster
             Record("_connect-status", 0, "{}", key: "status-topic-payments:connector-shop"),
             Record("_connect-status", 0, "{}", key: "status-topic-deleted:connector-shop"),
             Record("_connect-status", 0, "{}", key: "status-topic-exported:connector-export"));
-        await SucceedAsync($"backup create {Folder} -b {source.Servers}");
+        await SucceedAsync($"backup create {Folder} -b {source.Servers} {options}");
     }
 }
