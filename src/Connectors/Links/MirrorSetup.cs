@@ -8,6 +8,10 @@ namespace Platform.Connectors.Links;
 /// <summary>Creates mirror topics, and gives them the partitions and configs of their sources.</summary>
 internal sealed class MirrorSetup(LinkState state)
 {
+    // Without an ACL, the link cannot see whether the topic exists.
+    private const string HiddenTopicAdvice =
+        " If the target has its own topic of that name, exclude it. Otherwise, allow the link All on it.";
+
     /// <summary>The changes that the target has rejected. Repeating them would delay each refresh.</summary>
     private readonly HashSet<(Uuid Topic, AlterConfig Change)> _rejected = [];
 
@@ -217,7 +221,9 @@ internal sealed class MirrorSetup(LinkState state)
         });
         var results = topics.Count == 0 ? [] : await state.Target.CreateTopicsAsync(topics, cancellation: cancellation);
         var rejected = results.Where(result => result.Error != ErrorCode.None).Select(result => About(result.Item,
-            $"The mirror topic {result.Item} cannot be created: {result.Exception!.Message}", Blocks.FullPromotion));
+            $"The mirror topic {result.Item} cannot be created: {result.Exception!.Message}"
+                + (result.Error == ErrorCode.TopicAuthorizationFailed ? HiddenTopicAdvice : ""),
+            Blocks.FullPromotion));
         return rejected.Concat(sources.Except(online).Select(source =>
             About(source.Name, $"The source topic {source.Name} has an offline partition.", Blocks.FullPromotion)));
     }

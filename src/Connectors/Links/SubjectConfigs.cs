@@ -123,7 +123,10 @@ internal sealed class SubjectConfigs(
                     + "only in the target. Change it in one of the registries.";
             }
             if (!RegistryConfigs.AreEqual(_common.GetValueOrDefault(subject), current))
-                return $"The subject {subject} keeps another config in the target. Change it in one of the registries.";
+            {
+                return $"The subject {subject} keeps another config in the target"
+                    + $"{(wanted is null ? ", and has none in the source" : "")}. Change it in one of the registries.";
+            }
             if (isDryRun)
                 return null;
             // With one request, a rejected config leaves the earlier one in effect.
