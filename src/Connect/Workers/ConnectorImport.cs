@@ -6,6 +6,7 @@ using Platform.Connect.Storage;
 using Platform.Operations;
 using Platform.Operations.Admin;
 using Platform.Operations.Copying;
+using Platform.Operations.Services;
 
 namespace Platform.Connect.Workers;
 
@@ -27,11 +28,11 @@ internal sealed class ConnectorImport(Worker worker)
             var store = stores[copy.SourceTopic] = new OffsetStore(new MemoryLog());
             await ReplayAsync(copy, store.Apply, cancellation);
         }
-        var status = await TryReadStatusAsync(handover, cancellation);
+        var status = await ReadStatusAsync(handover, cancellation);
         await worker.ActivateAsync(cancellation);
         foreach (var connector in connectors)
         {
-            var used = status?.TopicsOf(connector.Name);
+            var used = status.TopicsOf(connector.Name);
             await once(connector.Name, () => ImportAsync(connector, used, stores, handover, cancellation));
         }
     }
@@ -115,15 +116,15 @@ internal sealed class ConnectorImport(Worker worker)
         }
     }
 
-    /// <summary>The topics of this cluster that a source connector would write to, as it has in the source.</summary>
-    private async Task<IEnumerable<string>?> OutputsOfAsync(IReadOnlyList<string>? used, CancellationToken cancellation)
+    /// <summary>The topics of this cluster that were not copied.</summary>
+    private async Task<List<string>> OwnTopicsAsync(Handover handover, CancellationToken cancellation)
     {
         var topics = await worker.Admin.ListTopicsAsync(false, cancellation);
-        return used?.Intersect(topics.Select(topic => topic.Name));
+        return [.. topics.Select(topic => topic.Name).Except(handover.Topics.Keys)];
     }
 
-    /// <summary>Returns null if a copy is deleted or denied, which must not keep the connectors from moving.</summary>
-    private async Task<ClusterStatus?> TryReadStatusAsync(Handover handover, CancellationToken cancellation)
+    /// <summary>Is empty if a copy is deleted or denied, which must not keep the connectors from moving.</summary>
+    private async Task<ClusterStatus> ReadStatusAsync(Handover handover, CancellationToken cancellation)
     {
         var status = ClusterStatus.Empty;
         try
@@ -138,7 +139,7 @@ internal sealed class ConnectorImport(Worker worker)
         catch (KafkaException error)
             when (error.Code is ErrorCode.UnknownTopicOrPartition or ErrorCode.TopicAuthorizationFailed)
         {
-            return null;
+            return ClusterStatus.Empty;
         }
     }
 
@@ -169,7 +170,7 @@ internal sealed class ConnectorImport(Worker worker)
         }
     }
 
-    private async Task<string?> ImportAsync(ConnectorEntry connector, IReadOnlyList<string>? usedTopics,
+    private async Task<string?> ImportAsync(ConnectorEntry connector, IReadOnlyList<string> usedTopics,
         Dictionary<string, OffsetStore> stores, Handover handover, CancellationToken cancellation)
     {
         var name = connector.Name;
@@ -245,21 +246,23 @@ internal sealed class ConnectorImport(Worker worker)
         await worker.Offsets.WriteAsync(connector, offsets, cancellation);
     }
 
-    private async Task<string> DefineAsync(ConnectorEntry connector, IReadOnlyList<string>? usedTopics,
+    private async Task<string> DefineAsync(ConnectorEntry connector, IReadOnlyList<string> usedTopics,
         Dictionary<OffsetMap, OffsetMap?> offsets, Handover handover, CancellationToken cancellation)
     {
         var name = connector.Name;
         var isSink = IsSink(connector);
         await ReplaceOffsetsAsync(name, offsets, cancellation);
-        var topics = isSink
-            ? await InputsOfAsync(connector, cancellation)
-            : await OutputsOfAsync(usedTopics, cancellation);
+        var own = await OwnTopicsAsync(handover, cancellation);
+        var topics = isSink ? await InputsOfAsync(connector, cancellation) : usedTopics.Intersect(own);
+        // A restore checks the topics itself, and hands over no status topic.
+        var hasUnknownTopics = !isSink && handover.Usage is not null && usedTopics.Count == 0;
         var start = new ConnectorStart(name, isSink)
         {
             WasRunning = connector.Target == TargetState.Started,
             IsSourceLost = handover.StartsExternalWork(worker.Context.Time.GetUtcNow().ToUnixTimeMilliseconds()),
             LacksOffsets = !isSink && offsets.Values.All(static offset => offset is null),
-            OtherTopics = topics?.Except(handover.Topics.Keys).ToList(),
+            OtherTopics = [.. topics.Except(handover.Topics.Keys)],
+            MayWriteToOwnTopics = hasUnknownTopics && !own.TrueForAll(ServiceCatalog.Defaults.IsOfServer),
         };
         var target = ConfigRecords.Target(name, start.Starts ? TargetState.Started : TargetState.Stopped);
         await worker.WriteConfigAsync([target, ConfigRecords.Connector(name, connector.Properties)], cancellation);

@@ -16,8 +16,11 @@ internal sealed record ConnectorStart(string Name, bool IsSink)
     /// <summary>Without its offsets, a source connector that starts at the end of its input skips records.</summary>
     public required bool LacksOffsets { get; init; }
 
-    /// <summary>Its topics that were not copied, and therefore have other records here. Null if unknown.</summary>
-    public required IReadOnlyList<string>? OtherTopics { get; init; }
+    /// <summary>Its topics that were not copied, and therefore have other records here.</summary>
+    public required IReadOnlyList<string> OtherTopics { get; init; }
+
+    /// <summary>Whether a source connector's topics are unknown, and this cluster has topics of its own.</summary>
+    public bool MayWriteToOwnTopics { get; init; }
 
     public bool Starts => WasRunning && !Obstacles().Any();
 
@@ -46,12 +49,9 @@ internal sealed record ConnectorStart(string Name, bool IsSink)
             yield return ("it may still run in the source", "once it has stopped there");
         if (WasRunning && LacksOffsets)
             yield return ("none of its offsets were copied", "if it should start without offsets");
-        if (OtherTopics is null)
-        {
-            yield return ("the worker cannot read the link's copy of the status topic",
-                "if it writes to no topic that this cluster has of its own");
-        }
-        else if (OtherTopics.Count > 0)
+        if (MayWriteToOwnTopics && !LacksOffsets)
+            yield return ("its topics are unknown", "if it writes to no topic that this cluster has of its own");
+        if (OtherTopics.Count > 0)
         {
             var (uses, use) = IsSink ? ("reads", "read") : ("has written to", "write to");
             yield return ($"it {uses} topics that were not copied: {Words.Names(OtherTopics)}",

@@ -66,14 +66,17 @@ internal sealed class LinkSurvey(LinkSettings settings, AdminClient source, Admi
     {
         var moved = topics.OfMovedServices.ToList();
         // A broker does not list a topic without an ACL, and denies its name whether or not it exists.
-        var unlisted = settings.Services.Select(service => service.Definitions)
+        var unlisted = settings.Services.SelectMany(service => service.Kinds)
             .Where(kind => !moved.Exists(topic => topics.KindOf(topic) == kind))
             .Select(kind => kind.NameFor(ServiceAccount.DefaultServiceId)).ToList();
         var described = unlisted.Count == 0 ? [] : await source.DescribeTopicsAsync(unlisted, cancellation);
         AddExpected(DifferenceKind.Service, "If the source has these topics of services, allow Read on them",
             described.Where(topic => topic.Error == ErrorCode.TopicAuthorizationFailed).Select(topic => topic.Name));
-        Add(DifferenceKind.Permission, Blocks.FullPromotion, "Allow Read on these topics of services",
-            await FindUnreadableAsync(moved, cancellation));
+        var byIsUsage = (await FindUnreadableAsync(moved, cancellation))
+            .ToLookup(topic => settings.Services.Any(service => service.Usage == topics.KindOf(topic)));
+        const string Statement = "Allow Read on these topics of services";
+        Add(DifferenceKind.Permission, Blocks.FullPromotion, Statement, byIsUsage[false]);
+        Add(DifferenceKind.Permission, Blocks.Nothing, Statement, byIsUsage[true]);
     }
 
     private async Task<List<string>> FindUnreadableAsync(IEnumerable<string> topics, CancellationToken cancellation)

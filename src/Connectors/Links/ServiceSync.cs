@@ -101,9 +101,10 @@ internal sealed class ServiceSync(LinkState state) : IAsyncDisposable
             {
                 try
                 {
-                    await SyncAsync(service, isLast, cancellation);
+                    // First, so that a connector whose offsets are copied has known topics.
                     if (await CopyUsageAsync(service, cancellation) is { } failure)
-                        problems.Add(new(DifferenceKind.Service, failure) { Resource = service.Name });
+                        problems.Add(failure);
+                    await SyncAsync(service, isLast, cancellation);
                 }
                 catch (KafkaException error)
                 {
@@ -152,11 +153,14 @@ internal sealed class ServiceSync(LinkState state) : IAsyncDisposable
     }
 
     // Only a failover starts connectors, so a failure here stops neither the other copies nor a promotion.
-    private async Task<string?> CopyUsageAsync(LinkedService service, CancellationToken cancellation)
+    private async Task<Difference?> CopyUsageAsync(LinkedService service, CancellationToken cancellation)
     {
-        if (!Settings.Services.Contains(service))
+        if (service.Usage is not { } usage || !Settings.Services.Contains(service))
             return null;
-        var sources = state.SourceTopics.StandbysOf(service).Where(one => one.Key.Kind == service.Usage);
+        var sources = state.SourceTopics.StandbysOf(service).Where(one => one.Key.Kind == usage).ToList();
+        var advice = $"Allow Read on the source's {usage.NameConfig}, usually {usage.DefaultName}.";
+        if (sources.Count == 0 && state.Standbys.Any(standby => standby.Kind == service.Definitions))
+            return Unknown(advice) with { IsExpected = true };
         try
         {
             foreach (var (standby, source) in sources)
@@ -165,8 +169,14 @@ internal sealed class ServiceSync(LinkState state) : IAsyncDisposable
         }
         catch (KafkaException error)
         {
-            return $"The link cannot tell which topics the source's {service.Name} write to: {error.Message}";
+            return Unknown(error.Code == ErrorCode.TopicAuthorizationFailed ? advice : error.Message);
         }
+
+        Difference Unknown(string cause) => new(DifferenceKind.Service, "The link cannot tell which topics the "
+            + $"source's {service.Name} write to, so they can stay stopped after a failover. {cause}")
+        {
+            Resource = service.Name,
+        };
     }
 
     private async Task CopyToEndAsync(StandbyTopic standby, TopicMetadata source, CancellationToken cancellation)

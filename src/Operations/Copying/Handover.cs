@@ -53,7 +53,7 @@ internal sealed record Handover(
     /// <summary>By partition, where each topic ended at its failover. Producers may have written to it since.</summary>
     public IReadOnlyDictionary<string, IReadOnlyList<long>>? FailoverEnds { get; init; }
 
-    /// <summary>The copies of the service's <see cref="LinkedService.Usage"/> topics, if the link has any.</summary>
+    /// <summary>The copies of the service's <see cref="LinkedService.Usage"/> topics. Null for a restore.</summary>
     public IReadOnlyList<HandedCopy>? Usage { get; init; }
 
     /// <summary>Whether connectors and webhooks start by themselves. A promotion leaves the source running.</summary>

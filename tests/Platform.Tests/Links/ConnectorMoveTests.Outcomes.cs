@@ -27,7 +27,7 @@ public sealed partial class ConnectorMoveTests
         await log.AppendAsync(new(handover.Id) { Handover = handover }, default);
 
         var status = await Eventually.MatchAsync(async () => (await log.ReadAsync(default))["id"], one => one.IsDone);
-        Assert.Contains("source is stopped, because the worker cannot read", Assert.Single(status.Describe()));
+        Assert.Contains("source is stopped, because its topics are unknown", Assert.Single(status.Describe()));
 
         async Task<HandedCopy> CopyOfAsync(string standby, string source)
         {
@@ -35,6 +35,25 @@ public sealed partial class ConnectorMoveTests
             var ends = await second.Admin.OffsetsAsync(partitions, OffsetSpec.Latest, default);
             return new(standby, source, [.. partitions.Order().Select(partition => ends[partition])]);
         }
+    }
+
+    [Theory]
+    [InlineData(true, "source is stopped, because its topics are unknown.")]
+    [InlineData(false, "source continues.")]
+    public async Task A_source_connector_with_unknown_topics_starts_only_if_the_target_has_none_of_its_own(
+        bool hasOwnTopic, string outcome)
+    {
+        await using var second = await DevSite.StartAsync();
+        if (hasOwnTopic)
+            await second.CreateTopicsAsync("own");
+        await StartSourceAsync("numbers");
+        await StopSourceAsync("numbers", copiedBefore: 0);
+        await _first.ConnectAsync("PUT source/resume");
+        await LinkWithOffsetsAsync(second);
+        await _first.Process.KillAsync();
+        await second.Admin.DeleteTopicsAsync([StatusStandby]).ThrowIfAnyFailed();
+
+        Assert.Contains(outcome, await second.LinksAsync("failover move"));
     }
 
     [Fact]
